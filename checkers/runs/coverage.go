@@ -25,6 +25,8 @@ Valid means that a pass by the other checkers means something:
     more of the time in which faults did not keep all nodes from it at once, and
     every node did that was left alone for long enough. Services that cannot stand in
     for each other each served for a twentieth of the time, whatever was done to them.
+    Five operations succeeded in that time, or half of all, also if faults followed
+    each other too closely to leave it any. None of this is asked of less than 3 s.
   - Every node was asked, and after the last heal each served again, every function that
     had worked before the first fault did, and the workload's final operations
     succeeded. Clients that are answered by other nodes do not show that.

@@ -20,6 +20,9 @@ const (
 	leastServed = 0.05
 	// leastPeriod is the shortest time for which that is required.
 	leastPeriod = 3 * time.Second
+	// leastSuccesses is the number of operations that have to succeed in it, unless half of all did: where slots
+	// are long, one or two would fill the share.
+	leastSuccesses = 5
 	// A node must have served if it was left alone for wellFor at a stretch, and for wellTimes the time that
 	// the slowest node took to serve after the last heal.
 	wellFor   = 10 * time.Second
@@ -114,9 +117,13 @@ func (s *service) underFaults(details *Covered) (lacks []string) {
 	}
 	details.Time = s.served("")
 	could := details.Period - s.dark()
-	if share := float64(details.Time) / float64(max(1, could)); share < leastServed && could >= leastPeriod {
+	switch share := float64(details.Time) / float64(max(1, could)); {
+	case could >= leastPeriod && share < leastServed:
 		lacks = append(lacks, fmt.Sprintf("the system was down for %.0f %% of the time in which it could have served (%d of %d operations succeeded): %s",
 			100*(1-share), ok, invoked, s.remedy()))
+	case (could >= leastPeriod || details.Period >= leastPeriod && s.faultsCameAgain()) && (ok == 0 || ok < leastSuccesses && 2*ok < invoked):
+		lacks = append(lacks, fmt.Sprintf("%d of %d operations succeeded in the %v between the first fault and the last heal, so that the faults met a system that hardly served: %s",
+			ok, invoked, details.Period.Round(100*time.Millisecond), s.remedy()))
 	}
 	for _, name := range s.facts.asked() {
 		n := details.Nodes[name]
@@ -132,6 +139,18 @@ func (s *service) underFaults(details *Covered) (lacks []string) {
 		}
 	}
 	return lacks
+}
+
+// faultsCameAgain reports whether a fault began after another had been healed. A system need not serve during one
+// blackout, however long it is. Faults that follow each other too closely for it to come back test only the first.
+func (s *service) faultsCameAgain() bool {
+	healed, last := s.to, s.from
+	for _, w := range s.open {
+		if w.err == "" {
+			healed, last = min(healed, w.Certain.To), max(last, w.Certain.From)
+		}
+	}
+	return last >= healed
 }
 
 // served returns the time under faults in which a node answered; for "", any node.
