@@ -79,8 +79,9 @@ func further(found []Found, name string) string {
 	return "Also found: " + text + "."
 }
 
+// validLead says what a valid run tried. It refers to nothing in the headline, as results.json has it apart.
 func validLead(run results.Run, episodes []*Episode) string {
-	text := "In " + some(run.Ops.Invoked, "operation") + ", of which " + count(run.Ops.OK) + " succeeded, nothing was found that breaks it"
+	text := "Clients invoked " + some(run.Ops.Invoked, "operation") + ", of which " + count(run.Ops.OK) + " succeeded. "
 	seen := 0
 	for _, e := range episodes {
 		if e.Verified() {
@@ -89,11 +90,11 @@ func validLead(run results.Run, episodes []*Episode) string {
 	}
 	switch {
 	case len(episodes) == 0:
-		return text + ". No fault was injected."
+		return text + "No fault was injected."
 	case seen == len(episodes):
-		return text + ", while " + some(seen, "fault") + " came and went, all seen to take effect."
+		return text + "The run injected and verified " + some(seen, "fault") + "."
 	}
-	return text + ", while " + some(len(episodes), "fault") + " came and went, " + count(seen) + " of them seen to take effect."
+	return text + "The run injected " + some(len(episodes), "fault") + " and verified " + count(seen) + "."
 }
 
 // reasonMax is how much of a long reason stands at the top of the page.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -156,7 +157,7 @@ func TestReportVerdicts(t *testing.T) {
 		h    fallacy.History
 		want []string
 	}{
-		{"valid", valid, h, []string{"<title>Valid:", "no anomaly was found.", "What was examined", "2\u00a0faults came and went, 1 of them seen", "fallacy run refstore/register"}},
+		{"valid", valid, h, []string{"<title>Valid:", "no anomaly was found.", "What was examined", "The run injected 2\u00a0faults and verified 1.", "fallacy run refstore/register"}},
 		{"unknown", unknown, h, []string{"<title>Unknown:", "the run did not finish.", "What is missing", "Unknown is not a pass"}},
 		{"lacking", lacking, h, []string{"<b>coverage</b> cannot tell: ", "fault clock never took effect", "not verified", `<tr><td data-h="Function">cas</td><td data-h="ok" class="r">0</td><td data-h="fail" class="r">1</td>`, "<tr><td>n3</td>", "partition:isolate</td>"}},
 		{"bare", bare, nil, []string{"<title>Unknown:", "nothing was judged", "None has judged"}},
@@ -170,6 +171,24 @@ func TestReportVerdicts(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestValidLead(t *testing.T) {
+	var run results.Run
+	run.Ops.Invoked, run.Ops.OK = 7, 5
+	verified := slices.DeleteFunc(EpisodesOf(resultstest.StoryHistory(), resultstest.StoryRun().Took), func(e *Episode) bool { return !e.Verified() })
+	for _, c := range []struct {
+		episodes []*Episode
+		want     string
+	}{
+		{nil, "No fault was injected."},
+		{verified, "The run injected and verified 1\u00a0fault."},
+	} {
+		want := "Clients invoked 7\u00a0operations, of which 5 succeeded. " + c.want
+		if got := validLead(run, c.episodes); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 
