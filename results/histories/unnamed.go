@@ -34,7 +34,7 @@ func NameProcesses(h fallacy.History) (note string, err error) {
 			h[i].Process = call
 		}
 	}
-	return "no op tells its process: each call is taken for that of a process of its own", nil
+	return "no op names its process: each call is treated as a separate process", nil
 }
 
 // callsOf numbers the clients' calls, and returns to which each op belongs, by what was
