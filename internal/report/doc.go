@@ -10,7 +10,9 @@
 // # Where a sentence is
 //
 //	the checker      what one anomaly says (Anomaly.Why), and what its name means (Checker.Terms)
-//	headline.go      the verdict's sentence
+//	headline.go      the verdict's sentence, and the lead below it
+//	summary.go       when and where an anomaly happened, and which faults were in force
+//	cmd/whysays.go   when a failure became inevitable
 //	episode.go       what became of a fault; package nemesis describes its damage
 //	evidence.go      what the run has shown
 //	page/*.html      headings and fixed text

@@ -42,14 +42,17 @@
 // # To add a system call
 //
 // Add an entry to the table in calls.go, and the function that answers the call to the file of its subject, see below. The entry
-// also says which arguments are paths. A call without an entry goes to the real kernel, or fails on a host with an image, and
-// the [Result] says so.
+// also says which arguments are paths. If package syscall lacks the call's number, add it to numbers.go. A call without an entry
+// goes to the real kernel, or fails on a host with an image, and the [Result] says so.
 //
 // # To add a disk fault
 //
-// Add a field to Disk in package fallacy, and what comes of it to diskfault.go: its functions are asked about each write,
-// sync and new file. What a power cut leaves is decided in internal/disk/power.go, where a test compares it with what ext4
-// could leave. A fault that users can ask for has a line in nemesis/disk.go as well.
+//  1. In condition.go of package fallacy, add a field to Disk, and to Disk.and, which merges faults that overlap.
+//  2. Add its effect to diskfault.go, whose functions are called for each write, sync and new file.
+//  3. In nemesis/disk.go, add a line to defects, which names it for --faults, and its description to diskWords.
+//
+// If a probe write can show the fault, or fails under it, verifyDisk in internal/remote/sim/report.go needs a case as well.
+// What a power cut leaves is decided in internal/disk/power.go, where a test compares it with what ext4 could leave.
 //
 // # What is where
 //
