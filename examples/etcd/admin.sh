@@ -1,3 +1,4 @@
+#!/bin/sh
 # admin.sh list|leave|join|compact ADDRESS [NAME|URL]: what etcd's administrator does.
 set -e
 ask() { curl --silent --show-error --fail --max-time 3 --data "$2" "$address/v3/$1"; }
