@@ -50,7 +50,7 @@ func refused(t *testing.T, dial protocols.Dial, addr, why string) {
 	}
 }
 
-// certificate writes a certificate that nobody trusts, and its key.
+// certificate writes an untrusted certificate, and its key.
 func certificate(t *testing.T) (cert, key string) {
 	s := httptest.NewTLSServer(nil)
 	defer s.Close()

@@ -113,7 +113,7 @@ func TestResultsAreDescribed(t *testing.T) {
 	text, err := os.ReadFile(path)
 	resultstest.Must(t, err)
 	if diff := cmp.Diff(string(text), out.String()); diff != "" {
-		t.Errorf("%s is out of date: go test ./results -run Described -rewrite (-there +should be):\n%s", path, diff)
+		t.Errorf("%s is out of date: go test ./internal/report -run Described -rewrite (-there +should be):\n%s", path, diff)
 	}
 }
 
