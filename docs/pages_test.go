@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,14 +13,14 @@ import (
 )
 
 // TestDocsAreTrue runs the commands of all pages that are listed here, in order, each page
-// in an empty directory with fallacy in PATH and no other file of this repository. "# exits
-// 1" after a command is its expected exit code.
+// in an empty directory with fallacy in PATH; your-system.md runs in a copy of examples/kv.
+// "# exits 1" after a command is its expected exit code.
 func TestDocsAreTrue(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes two minutes: leave out -short to run every command of the tutorial")
 	}
 	t.Parallel()
-	for page, least := range map[string]int{"tutorial.md": 7, "your-system.md": 5, "hunting.md": 4, "histories.md": 5, "ci.md": 4, "maelstrom.md": 4} {
+	for page, least := range map[string]int{"tutorial.md": 5, "your-system.md": 5, "hunting.md": 4, "histories.md": 5, "ci.md": 4, "maelstrom.md": 4} {
 		t.Run(page, func(t *testing.T) {
 			t.Parallel()
 			if strings.HasPrefix(page, "your-") || page == "maelstrom.md" {
@@ -32,6 +33,11 @@ func TestDocsAreTrue(t *testing.T) {
 			bin, dir := t.TempDir(), t.TempDir()
 			if err := os.Symlink(self(t), filepath.Join(bin, "fallacy")); err != nil {
 				t.Fatal(err)
+			}
+			if page == "your-system.md" {
+				if err := os.CopyFS(dir, os.DirFS("../examples/kv")); err != nil {
+					t.Fatal(err)
+				}
 			}
 			all := steps(string(text))
 			if len(all) < least {
@@ -92,10 +98,10 @@ func steps(markdown string) (all []step) {
 // TestPagesShowTheExamples compares the code in pages with the files in examples.
 func TestPagesShowTheExamples(t *testing.T) {
 	for _, c := range []struct{ page, file, before, after string }{
-		{"your-system.md", "kv/kv.py", "cat > kv.py <<'EOF'\n", "EOF\n"},
-		{"your-system.md", "kv/client.py", "cat > client.py <<'EOF'\n", "EOF\n"},
-		{"your-system.md", "kv/kv.yaml", "cat > kv.yaml <<'EOF'\n", "EOF\n"},
+		{"your-system.md", "kv/client.py", "```python\n", "```\n"},
+		{"your-system.md", "kv/kv.yaml", "```yaml\n", "```\n"},
 		{"where-nodes-run.md", "kv/image.yaml", "```yaml\n", "```\n"},
+		{"your-containers.md", "shop/tests/parallel_driver_order.py", "```python\n", "```\n"},
 		{"your-containers.md", "shop/tests/finally_booked_once.py", "```python\n", "```\n"},
 	} {
 		page, err := os.ReadFile(c.page)
@@ -112,28 +118,59 @@ func TestPagesShowTheExamples(t *testing.T) {
 	}
 }
 
-// TestLinksOfThePages checks that the targets of all links exist.
+// TestLinksOfThePages checks that the files and anchors of all links exist, and that the README
+// links to every page.
 func TestLinksOfThePages(t *testing.T) {
 	pages, err := filepath.Glob("*.md")
 	if err != nil || len(pages) < 8 {
 		t.Fatalf("%d pages, %v", len(pages), err)
 	}
 	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
+		if !strings.Contains(read(t, readme), "](docs/"+page+")") {
+			t.Errorf("the README has no link to docs/%s", page)
 		}
-		for _, part := range strings.Split(string(text), "](")[1:] {
+	}
+	for _, page := range append(pages, readme) {
+		for _, part := range strings.Split(read(t, page), "](")[1:] {
 			link, _, _ := strings.Cut(part, ")")
-			file, _, _ := strings.Cut(link, "#")
-			if file == "" || strings.Contains(file, "://") || strings.ContainsAny(file, " \n`") {
+			if strings.Contains(link, "://") || strings.ContainsAny(link, " \n`") {
 				continue
 			}
-			if _, err := os.Stat(filepath.Join(filepath.Dir(page), file)); err != nil {
+			file, anchor, _ := strings.Cut(link, "#")
+			target := page
+			if file != "" {
+				target = filepath.Join(filepath.Dir(page), file)
+			}
+			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s refers to %s: %v", page, link, err)
+			} else if anchor != "" && !hasAnchor(read(t, target), anchor) {
+				t.Errorf("%s refers to %s: there is no such heading", page, link)
 			}
 		}
 	}
+}
+
+// notInAnchors matches what GitHub drops from a heading to make its anchor.
+var notInAnchors = regexp.MustCompile(`[^\pL\pN _-]`)
+
+// hasAnchor reports whether a heading or an HTML element of the page has the anchor.
+func hasAnchor(page, anchor string) bool {
+	for line := range strings.Lines(page) {
+		heading := strings.TrimSpace(notInAnchors.ReplaceAllString(line, ""))
+		if strings.HasPrefix(line, "#") && strings.ReplaceAll(strings.ToLower(heading), " ", "-") == anchor {
+			return true
+		}
+	}
+	return strings.Contains(page, `<a id="`+anchor+`">`)
+}
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // TestSuiteOfThePage lists the suite that docs/ci.md shows.

@@ -10,6 +10,25 @@ import (
 	"testing"
 )
 
+const readme = "../README.md"
+
+// TestReadingPathIsShort holds the pages that the README asks everyone to read to the length that
+// it promises. It counts as wc -w does, code and tables included.
+func TestReadingPathIsShort(t *testing.T) {
+	_, path, _ := strings.Cut(read(t, readme), "read three pages**, under 3,000 words in all")
+	path, _, _ = strings.Cut(path, "\n\n")
+	words := len(strings.Fields(read(t, readme)))
+	for _, page := range []string{"your-containers.md", "reading-a-report.md"} {
+		if !strings.Contains(path, "](docs/"+page+")") {
+			t.Errorf("the README's reading path does not name %s", page)
+		}
+		words += len(strings.Fields(read(t, page)))
+	}
+	if words >= 3000 {
+		t.Errorf("the reading path has %d words, want under 3,000: move details to a page for look-up", words)
+	}
+}
+
 // TestReadmeIsTrue runs every command of the README, in order, in one directory. "# exits
 // 1" after a command is its expected exit code.
 func TestReadmeIsTrue(t *testing.T) {
@@ -17,19 +36,16 @@ func TestReadmeIsTrue(t *testing.T) {
 		t.Skip("takes two minutes: leave out -short to run every command of the README")
 	}
 	t.Parallel()
-	readme, err := os.ReadFile("../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
 	if err := os.Symlink(os.Args[0], filepath.Join(dir, "fallacy")); err != nil {
 		t.Fatal(err)
 	}
 	ran := 0
-	for _, line := range commands(string(readme)) {
+	for _, line := range commands(read(t, readme)) {
 		line, note, _ := strings.Cut(line, "# ")
 		want := 0
 		if code, ok := strings.CutPrefix(note, "exits "); ok {
+			var err error
 			if want, err = strconv.Atoi(code); err != nil {
 				t.Fatal(line, err)
 			}

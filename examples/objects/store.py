@@ -1,7 +1,7 @@
 """Every object that fallacy has a workload for, in the memory of one process.
 
-It shows what each function does, and what it is answered with: docs/clients.md has
-the table. Requests are JSON, a line each, [workload, function, value]; a connection is
+It shows what each function does, and what it is answered with: docs/workloads.md has
+the tables. Requests are JSON, a line each, [workload, function, value]; a connection is
 a session. Each class is a workload, and each method a function of it.
 """
 import json

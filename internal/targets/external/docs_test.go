@@ -9,9 +9,13 @@ import (
 
 // TestEveryKeyIsOnThePage checks that the manual mentions every key of descriptions.
 func TestEveryKeyIsOnThePage(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/your-system.md")
-	if err != nil {
-		t.Fatal(err)
+	var page []byte
+	for _, name := range []string{"descriptions.md", "protocols.md"} {
+		text, err := os.ReadFile("../../../docs/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page = append(page, text...)
 	}
 	var look func(of reflect.Type, seen map[reflect.Type]bool)
 	look = func(of reflect.Type, seen map[reflect.Type]bool) {
@@ -24,7 +28,7 @@ func TestEveryKeyIsOnThePage(t *testing.T) {
 		seen[of] = true
 		for _, k := range keysOf(of) {
 			if !strings.Contains(string(page), "`"+k.name) && !strings.Contains(string(page), "."+k.name+"`") {
-				t.Errorf("docs/your-system.md does not tell of the key %s", k.name)
+				t.Errorf("neither docs/descriptions.md nor docs/protocols.md has the key %s", k.name)
 			}
 			look(k.is, seen)
 		}
