@@ -64,24 +64,29 @@ func TestPowerCutsAsExt4(t *testing.T) {
 	}
 }
 
-// TestHeaderOvertakesItsRecordAsOnExt4 appends a record and overwrites a header. The kernel may write the header's page first,
-// and a sync in between is what keeps it from doing so.
-func TestHeaderOvertakesItsRecordAsOnExt4(t *testing.T) {
+// TestSyncsPreventStatesAsOnExt4 has programs that can leave a bad state if the kernel does something by itself just before the
+// power is cut, and that cannot with a sync in the right place.
+func TestSyncsPreventStatesAsOnExt4(t *testing.T) {
 	require.Seconds(t)
 	if os.Getenv(mountsOfItsOwn) == "" {
 		mounting(t)
 		return
 	}
-	const alone = "a:h100p8092"
 	dir, disk := room(t, goGuest), newExt4(t)
-	for between, want := range map[string]bool{"": true, "data a,": false} {
-		program := "append a p8192,sync a,append a r100," + between + "over a h100"
-		if left := disk.cut(program + ",flush a 0"); left == alone != want {
-			t.Errorf("%s: ext4 left %q", program, left)
-		}
-		out, _ := run(t, dir, 1, append([]string{"operated"}, slices.Repeat([]string{program}, 60)...)...)
-		if slices.Contains(strings.Fields(out), alone) != want {
-			t.Errorf("%s: the machine left %q", program, slices.Compact(slices.Sorted(slices.Values(strings.Fields(out)))))
+	for _, c := range []struct{ name, program, sync, kernel, bad string }{
+		{"a header without its record", "append a p8192,sync a,append a r100,%sover a h100", "data a,", ",flush a 0", "a:h100p8092"},
+		{"an extent without the one before it", "append a p4096,sync a,append a r4096,%sapart a s100,commit other", "data a,", ",flush a 3,commit other", "a:p4096-8192s100"},
+		{"a file that is open to all again", "append a p100,sync a,close a,%sdata a", "sync a,", "", "a:p100"},
+	} {
+		for sync, want := range map[string]bool{"": true, c.sync: false} {
+			program := fmt.Sprintf(c.program, sync)
+			if left := disk.cut(program + c.kernel); left == c.bad != want {
+				t.Errorf("%s: %s: ext4 left %q", c.name, program, left)
+			}
+			out, _ := run(t, dir, 1, append([]string{"operated"}, slices.Repeat([]string{program}, 60)...)...)
+			if slices.Contains(strings.Fields(out), c.bad) != want {
+				t.Errorf("%s: %s: the machine left %q", c.name, program, slices.Compact(slices.Sorted(slices.Values(strings.Fields(out)))))
+			}
 		}
 	}
 }

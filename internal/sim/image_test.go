@@ -159,3 +159,24 @@ func TestPowerCutsOfImages(t *testing.T) {
 		t.Errorf("power cuts left only this: %v", seen)
 	}
 }
+
+// A power cut takes changes of owners and modes in their order, of the image's files and of the host's own, unless they were synced.
+func TestPowerCutsOfOwners(t *testing.T) {
+	dir, root := room(t, goGuest), tree(t)
+	const change = "echo > /own; sync; chown 5 /etc/passwd; chmod 600 /own; mv /own /moved; chown 6 /moved"
+	const look = "stat -c %u /etc/passwd; stat -c %u:%a /own /moved 2> /dev/null; true"
+	can := []string{"0\n0:644\n", "5\n0:644\n", "5\n0:600\n", "5\n6:600\n"}
+	seen := map[string]bool{}
+	for seed := uint64(0); seed < seedsMost && len(seen) < len(can); seed++ {
+		got, _ := runWith(t, dir, sim.Options{Seed: seed}, root, "scripts", change, look)
+		if seen[got] = true; !slices.Contains(can, got) {
+			t.Fatalf("seed %d: got %q, want one of %q", seed, got, can)
+		}
+		if got, _ := runWith(t, dir, sim.Options{Seed: seed}, root, "scripts", change+"; sync /moved", look); got != can[len(can)-1] {
+			t.Fatalf("seed %d: after a sync: got %q", seed, got)
+		}
+	}
+	if len(seen) < len(can) {
+		t.Errorf("power cuts left only this: %v", seen)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/fallacy-dev/fallacy/internal/sim/internal/disk"
@@ -47,7 +48,7 @@ func (r *root) made(t *thread, real string, mode uint32) {
 func changeOwner(m *Machine, t *thread, a args) {
 	r := t.p.host.root
 	if r == nil {
-		m.pass(t)
+		m.changeRealMode(t, a)
 		return
 	}
 	real, look := t.places[0].real, syscall.Lstat
@@ -80,6 +81,7 @@ func changeOwner(m *Machine, t *thread, a args) {
 		t.ret = eperm
 		return
 	}
+	was := o
 	switch {
 	case !owns:
 		o.mode = st.Mode&syscall.S_IFMT | mode&0o7777
@@ -94,6 +96,58 @@ func changeOwner(m *Machine, t *thread, a args) {
 	}
 	r.note(real, file, o)
 	m.touch(t.p.host, file, false)
+	if o != was && st.Nlink > 0 {
+		r.enterOwner(t, named(real), file, was)
+	}
+}
+
+// named returns the path of the file that a descriptor's path in /proc stands for, and any other path as it is.
+func named(real string) string {
+	if strings.HasPrefix(real, "/proc/") {
+		real, _ = os.Readlink(real) // else it names nothing
+	}
+	return real
+}
+
+// enterOwner notes in the journal whose a file was, for a power cut. Later changes are undone first, so that the file has
+// this name again by then.
+func (r *root) enterOwner(t *thread, real string, file inode, was owner) {
+	if r.InImage(real) || r.IsShared(file) {
+		file = inode{} // writing to it makes a copy
+	} else if !t.watches(real) {
+		return
+	}
+	seen := r.h.seen(real)
+	r.h.diskAt(real).EnterAttributes(file, func() {
+		r.Changed()
+		real := r.Walk(seen, false).Real
+		for _, file := range disk.At(real) {
+			r.note(real, file, was)
+		}
+	}, *r.m.clock.now)
+}
+
+// changeRealMode has the kernel answer chown and chmod on a host without an image, whose programs are one user. It notes in the
+// journal which mode the file had.
+func (m *Machine) changeRealMode(t *thread, a args) {
+	real, cwd := "", int32(atCWD)
+	switch t.regs.Orig_rax {
+	case syscall.SYS_CHMOD:
+		real = t.path(uint64(uint32(cwd)), a[0])
+	case syscall.SYS_FCHMODAT, sysFchmodat2:
+		real = t.path(a[0], a[1])
+	case syscall.SYS_FCHMOD:
+		real = named(fmt.Sprintf("/proc/%d/fd/%d", t.p.pid, int32(a[0])))
+	}
+	var was syscall.Stat_t
+	known := t.watches(real) && syscall.Stat(real, &was) == nil
+	if m.pass(t) != 0 || !known {
+		return
+	}
+	h, seen := t.on, t.on.seen(real)
+	h.diskAt(real).EnterAttributes(inodeOf(&was), func() {
+		_ = syscall.Chmod(h.real(seen), was.Mode&0o7777) // it may be gone with its directory
+	}, *m.clock.now)
 }
 
 // makeProgram lets the kernel run a file of the host's own.

@@ -4,9 +4,7 @@ package sim
 
 import (
 	"cmp"
-	"os"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/fallacy-dev/fallacy/internal/sim/internal/disk"
@@ -85,10 +83,7 @@ func (r *root) note(real string, file inode, o owner) {
 	if r.owners[file] = o; o.mode&syscall.S_IFMT == syscall.S_IFDIR {
 		clear(r.m.passages)
 	}
-	if strings.HasPrefix(real, "/proc/") {
-		real, _ = os.Readlink(real) // it is a descriptor
-	}
-	if !r.h.shares(real) {
+	if !r.h.shares(named(real)) {
 		return
 	}
 	for _, h := range r.m.hosts {

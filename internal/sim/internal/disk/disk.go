@@ -8,7 +8,7 @@
 //
 // To add a fault that damages files, begin with [Disk.Cut] in power.go. What becomes durable together, and when, is in
 // journal.go; a file's own writes are in file.go and, if it is mapped, in mapping.go. Which of them reach the disk out of
-// order is in pages.go.
+// order is in pages.go and extents.go.
 package disk
 
 import (

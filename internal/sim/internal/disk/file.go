@@ -48,6 +48,7 @@ type Write struct {
 	seq    int
 	old    []byte // what it replaced
 	grows  bool   // it takes new blocks, or changes the size
+	blank  int64  // from where on the file had no blocks before
 	failed bool   // the disk reported an error, and the kernel does not try again
 	whole  int    // with the others that have this number it is lost or kept as one; 0: alone
 }
@@ -225,7 +226,8 @@ func (f *File) chunks(from, to int64, do func(at int64, chunk []byte)) error {
 }
 
 func (f *File) note(w Write) {
-	w.grows = w.Truncated || w.Off+w.N > min(f.blank, w.Size)
+	w.blank = min(f.blank, w.Size)
+	w.grows = w.Truncated || w.Off+w.N > w.blank
 	if w.Truncated {
 		f.blank = min(f.blank, w.Off)
 	} else {

@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// A disk's journal has what became of directories and of the sizes of files, as ext4's has: in order, and together
+// A disk's journal has what became of directories and of the sizes, owners and modes of files, as ext4's has: in order, and together
 // with all else that changed until the next commit. It is committed every five seconds, and by the sync of a file that
 // changed in it. What no commit has is lost with the power.
 
 // commitEvery is how long after its first change a transaction of the journal is committed.
 const commitEvery = 5 * time.Second
 
-// Entry is a change of a directory. To undo it, a file that is gone is kept under another name.
+// Entry is a change of a directory, or of a file's owner or mode. To undo it, a file that is gone is kept under another name.
 type Entry struct {
 	Made string // path that is new; empty: none
 	Gone string // path of what was there before; empty: none
@@ -29,6 +29,14 @@ type Entry struct {
 	at    int64   // when
 	tx    int     // number of its transaction
 	about []Inode // the file, and the directories that it is and was in
+
+	restore func() // gives a file its owner and mode back; nil: a directory has changed
+}
+
+// EnterAttributes adds a change of a file's owner or mode to the journal, which restore undoes. The zero inode stands
+// for a file that may get another one, so that the fsync of any file commits the change.
+func (d *Disk) EnterAttributes(file Inode, restore func(), now int64) {
+	d.entries = append(d.entries, Entry{at: now, tx: d.joins(now), about: []Inode{file}, restore: restore})
 }
 
 // Enter adds a change of a directory to the journal, which has just been made.
@@ -65,6 +73,8 @@ func (d *Disk) Keep(path string) string {
 func (d *Disk) undo(e Entry) error {
 	var errs []error
 	switch {
+	case e.restore != nil:
+		e.restore()
 	case e.From != "":
 		errs = append(errs, os.Rename(e.Made, e.From))
 	case e.Made != "":
@@ -154,8 +164,7 @@ func (d *Disk) changedIn(file Inode, f *File, dataOnly bool, now int64) int {
 		}
 	}
 	for _, e := range d.entries {
-		renamed := e.From != "" && len(e.about) > 0 && e.about[0] == file
-		if slices.Contains(e.about, file) && !(dataOnly && renamed) {
+		if e.isSyncedWith(file, dataOnly) {
 			tx = max(tx, e.tx)
 		}
 	}
@@ -163,4 +172,13 @@ func (d *Disk) changedIn(file Inode, f *File, dataOnly bool, now int64) int {
 		return -1
 	}
 	return tx
+}
+
+// isSyncedWith reports whether the sync of a file has to commit the change.
+func (e Entry) isSyncedWith(file Inode, dataOnly bool) bool {
+	if e.restore != nil {
+		return !dataOnly && (e.about[0] == file || e.about[0] == Inode{})
+	}
+	renamed := e.From != "" && len(e.about) > 0 && e.about[0] == file
+	return slices.Contains(e.about, file) && !(dataOnly && renamed)
 }

@@ -31,7 +31,7 @@ type Loss struct {
 }
 
 // Cut takes back what was not synced, after all programs have ended: for each file all writes after some point, part of
-// the one before, or any of the pages that were overwritten; and the last changes of directories.
+// the one before, any of the pages that were overwritten, or any extents that are new; and the last changes of directories.
 func (d *Disk) Cut(now int64, chance *rand.Rand) (loss Loss, err error) {
 	d.cuts++
 	n, committed := d.lastCommit(now, chance)
@@ -112,7 +112,7 @@ func (f *File) takeBack(since, committed int64, chance *rand.Rand, loss *Loss) e
 	if keep > old {
 		last = f.writes[keep-1]
 	}
-	size := f.sizeOf(keep, committed)
+	size, gaps := f.sizeOf(keep, committed), drawGaps(f.writes[old:keep], chance)
 	f.keep(keep)
 	for _, w := range slices.Backward(f.writes) {
 		if err := f.restore(w); err != nil {
@@ -120,7 +120,7 @@ func (f *File) takeBack(since, committed int64, chance *rand.Rand, loss *Loss) e
 		}
 		lost(w)
 	}
-	if err := f.grow(size); err != nil {
+	if err := errors.Join(f.grow(size), f.leaveOut(gaps, lost)); err != nil {
 		return fmt.Errorf("take back what was not synced: %w", err)
 	}
 	if last.whole == 0 && !last.failed && !last.grows && chance.IntN(2) == 0 && f.tear(chance, last) {
@@ -170,7 +170,7 @@ func (f *File) sizeOf(n int, committed int64) (size int64) {
 	if n == len(f.writes) || f.writes[n].Size%Block == 0 {
 		return 0
 	}
-	end := (f.writes[n].Size + Block - 1) &^ (Block - 1)
+	end := roundUp(f.writes[n].Size)
 	for _, w := range f.writes[n:] {
 		if w.Truncated || w.failed || w.whole != 0 || w.At > committed || w.Off >= end {
 			break

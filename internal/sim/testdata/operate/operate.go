@@ -4,6 +4,7 @@ package operate
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -18,6 +19,8 @@ var operations = map[string]func(path, other string) error{
 	"append":  func(path, text string) error { return write(path, text, os.O_APPEND) },
 	"replace": func(path, text string) error { return write(path, text, os.O_TRUNC) },
 	"over":    func(path, text string) error { return write(path, text, 0) },
+	"apart":   apart,
+	"close":   func(path, _ string) error { return os.Chmod(path, closed) },
 	"cut":     func(path, _ string) error { return os.Truncate(path, 1000) },
 	"sync":    func(path, _ string) error { return open(path, (*os.File).Sync) },
 	"data": func(path, _ string) error {
@@ -50,6 +53,18 @@ func writeBack(f *os.File, page string) error {
 	return syscall.SyncFileRange(int(f.Fd()), from, n, wait|start|end)
 }
 
+// closed is the mode of a file that others may not read.
+const closed = 0o600
+
+// apart appends to a file, and leaves a hole of a page before that.
+func apart(path, text string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	return writeAt(path, text, 0, info.Size()+4096)
+}
+
 // open does something with a file.
 func open(path string, do func(*os.File) error) error {
 	f, err := os.Open(path)
@@ -60,7 +75,9 @@ func open(path string, do func(*os.File) error) error {
 }
 
 // write writes a letter so many times, as in x100.
-func write(path, text string, flags int) error {
+func write(path, text string, flags int) error { return writeAt(path, text, flags, 0) }
+
+func writeAt(path, text string, flags int, at int64) error {
 	n := 0
 	if _, err := fmt.Sscan(text[1:], &n); err != nil {
 		return err
@@ -69,7 +86,9 @@ func write(path, text string, flags int) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(strings.Repeat(text[:1], n))
+	if _, err = f.Seek(at, io.SeekStart); err == nil {
+		_, err = f.WriteString(strings.Repeat(text[:1], n))
+	}
 	return errors.Join(err, f.Close())
 }
 
@@ -89,7 +108,7 @@ func Do(dir, program string) error {
 	return nil
 }
 
-// Left describes the files in a directory, as in "a:x100y20 d/". Zeros are "-".
+// Left describes the files in a directory, as in "a:x100y20 d/". Zeros are "-", and "!" follows the name of a closed file.
 func Left(dir string) (string, error) {
 	var all []string
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
@@ -106,6 +125,9 @@ func Left(dir string) (string, error) {
 			text, err := os.ReadFile(path)
 			if err != nil {
 				return err
+			}
+			if info, err := e.Info(); err == nil && info.Mode() == closed {
+				name += "!"
 			}
 			all = append(all, name+":"+lengths(text))
 		}
