@@ -47,6 +47,10 @@ func (r *run) awaitRecovery(ctx context.Context, gen fallacy.Generator) error {
 // waited for: a rare one may not be invoked for long.
 const usualShare = 20
 
+// askHealth is the function that asks a service whether it is healthy. There are so many of them that a test which
+// takes seconds would be rare beside them, unless it runs only once. But a proxy is healthy before it serves.
+const askHealth = "health"
+
 // usual returns the functions that have worked so far and are not rare, each with a space
 // before and after it. Without faults there is nothing that they have to recover from.
 func (r *run) usual() string {
@@ -59,7 +63,7 @@ func (r *run) usual() string {
 	}
 	names := " "
 	for _, f := range slices.Sorted(maps.Keys(r.worked)) {
-		if usualShare*r.worked[f] >= all {
+		if n := r.worked[f]; usualShare*n >= all || n > 1 && usualShare*n >= all-r.worked[askHealth] {
 			names += f + " "
 		}
 	}

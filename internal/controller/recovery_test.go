@@ -77,3 +77,11 @@ func TestRecoveryPausesAfterFailures(t *testing.T) {
 		}
 	})
 }
+
+// A test that takes long is waited for however often services are asked for their health; one that runs once is not.
+func TestHealthMakesNoFunctionRare(t *testing.T) {
+	r := run{test: fallacy.Test{Nemeses: make([]fallacy.Nemesis, 1)}, worked: map[string]int{askHealth: 900, "order": 60, "price": 4, "audit": 2, "first": 1}}
+	if got, want := r.usual(), " health order price "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
