@@ -82,12 +82,12 @@ func (t *prepared) serviceHosts(room string) (hosts []sim.Host, begins time.Time
 func unlikeDocker(all *system.System, shared map[string]*sharedDir) (notes []string) {
 	limited := []string{}
 	for _, s := range all.Services {
-		if l := s.Limits; l.Memory != 0 || l.CPUs != 0 || l.Processes != 0 || len(l.Sysctls) > 0 {
+		if l := s.Limits; l.CPUs != 0 || len(l.Sysctls) > 0 {
 			limited = append(limited, s.Name)
 		}
 	}
 	if len(limited) > 0 {
-		notes = append(notes, fmt.Sprintf("the limits of %s have no effect on simulated hosts", strings.Join(limited, ", ")))
+		notes = append(notes, fmt.Sprintf("cpus and sysctls of %s have no effect on simulated hosts", strings.Join(limited, ", ")))
 	}
 	for _, source := range slices.Sorted(maps.Keys(shared)) {
 		if d := shared[source]; d.written {
@@ -140,7 +140,7 @@ func saysOf(c image.Config) system.Image {
 func (t *prepared) serviceHost(room string, s *system.Service, i *nodeImage, shared map[string]*sharedDir) (sim.Host, error) {
 	memory, files := filepath.Join(room, "shm", s.Name), filepath.Join(room, s.Name, "files")
 	says := i.says()
-	says.Service, says.Once, says.Groups, says.Ports = true, !s.Forever, s.Groups, s.Ports
+	says.Service, says.Once, says.Groups, says.Ports, says.Limited = true, !s.Forever, s.Groups, s.Ports, s.Limits.Memory > 0
 	says.Entrypoint, says.Cmd, says.Env, says.Dir, says.User = s.Entrypoint, s.Command, s.Env, s.Dir, s.User
 	b, err := json.Marshal(says)
 	err = errors.Join(err, os.MkdirAll(files, 0o755), os.MkdirAll(memory, 0o755), os.MkdirAll(filepath.Join(room, remotesim.ImageDir), 0o755))
@@ -152,21 +152,21 @@ func (t *prepared) serviceHost(room string, s *system.Service, i *nodeImage, sha
 		return h, err
 	}
 	h.Aliases, h.Hostname, h.IP = s.Aliases, s.Hostname, s.Address
+	h.Memory, h.Threads = max(0, s.Limits.Memory), int(max(0, s.Limits.Processes))
 	if h.Mounts, err = assertionMounts(h); err != nil {
 		return h, err
 	}
 	for n, m := range s.Mounts {
-		at := sim.Mount{At: i.Place(m.Target), Dir: filepath.Join(files, strconv.Itoa(n)), Memory: m.Memory, Fixed: m.Fixed && m.Volume != ""}
+		at := sim.Mount{At: i.Place(m.Target), Dir: filepath.Join(files, strconv.Itoa(n)), Memory: m.Memory, Fixed: m.Fixed && m.Volume+m.From != ""}
 		if d := shared[m.Volume+m.From]; d != nil {
-			at.Dir, at.Shared = d.dir, true
+			at.Dir, at.Shared, at.Owners = d.dir, true, d.owners
 			h.Mounts = append(h.Mounts, at)
-			d.own(h.Root.Owners, at.At)
 			continue
 		}
 		if m.Volume != "" && i.has(at.At) {
 			continue // it begins with what the image has there
 		}
-		if err := fill(at.Dir, m); err != nil {
+		if at.Owners, err = fill(at.Dir, m); err != nil {
 			return h, err
 		}
 		h.Mounts = append(h.Mounts, at)

@@ -26,8 +26,8 @@ func (t *prepared) hiddenPlaces(here string) (mounts []sim.Mount) {
 	}
 	show := func(dir string, by ...string) {
 		hidden := slices.ContainsFunc(by, func(own string) bool { return strings.HasPrefix(dir+"/", own+"/") })
-		if m := (sim.Mount{At: dir, Dir: dir}); hidden && !strings.HasPrefix(dir+"/", here+"/") && !slices.Contains(mounts, m) {
-			mounts = append(mounts, m)
+		if hidden && !strings.HasPrefix(dir+"/", here+"/") && !slices.ContainsFunc(mounts, func(o sim.Mount) bool { return o.At == dir }) {
+			mounts = append(mounts, sim.Mount{At: dir, Dir: dir})
 		}
 	}
 	for _, name := range files {

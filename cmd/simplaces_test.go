@@ -3,7 +3,7 @@ package cmd
 import (
 	"os"
 	"path/filepath"
-	"slices"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -42,7 +42,7 @@ func TestHiddenPlaces(t *testing.T) {
 		for _, dir := range c.want {
 			want = append(want, sim.Mount{At: dir, Dir: dir})
 		}
-		if got := c.t.hiddenPlaces(c.here); !slices.Equal(got, want) {
+		if got := c.t.hiddenPlaces(c.here); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
 	}
@@ -62,7 +62,7 @@ func TestHiddenInstallations(t *testing.T) {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	for home, want := range map[string][]sim.Mount{dir: {{At: dir, Dir: dir}}, "/tmp": nil, "/usr": nil, filepath.Join(dir, "none"): nil} {
 		t.Setenv("FALLACY_TEST_HOME", home)
-		if got := (&prepared{target: inheriting{}, typed: "mine"}).hiddenPlaces("/elsewhere"); !slices.Equal(got, want) {
+		if got := (&prepared{target: inheriting{}, typed: "mine"}).hiddenPlaces("/elsewhere"); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %v, want %v", home, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/fallacy-dev/fallacy/internal/sim"
 	"github.com/fallacy-dev/fallacy/internal/system"
@@ -37,7 +38,7 @@ func sharedDirs(room string, all *system.System, images []*nodeImage) (map[strin
 			}
 			d := found[m.Volume+m.From]
 			if d == nil {
-				d = &sharedDir{owners: map[string]sim.Owner{}}
+				d = new(sharedDir)
 				found[m.Volume+m.From] = d
 			}
 			if d.written = d.written || !m.Fixed; !slices.Contains(d.services, s.Name) {
@@ -57,42 +58,54 @@ func sharedDirs(room string, all *system.System, images []*nodeImage) (map[strin
 }
 
 // begin writes what the directory has at first. A volume has what the first image has there that has anything.
-func (d *sharedDir) begin(source string, all *system.System, images []*nodeImage) error {
+func (d *sharedDir) begin(source string, all *system.System, images []*nodeImage) (err error) {
 	if filepath.IsAbs(source) {
-		return fill(d.dir, system.Mount{From: source})
+		d.owners, err = fill(d.dir, system.Mount{From: source})
+		return err
 	}
 	for i, s := range all.Services {
 		for _, m := range s.Mounts {
 			at := images[i].Place(m.Target)
-			if entries, _ := os.ReadDir(images[i].Root + at); m.Volume != source || len(entries) == 0 {
-				continue
+			if entries, _ := os.ReadDir(images[i].Root + at); m.Volume == source && len(entries) > 0 {
+				return d.copyOf(images[i], at)
 			}
-			for path, o := range images[i].Owners {
-				if rest, in := strings.CutPrefix(path, at); in && (rest == "" || rest[0] == '/') {
-					d.owners[rest] = sim.Owner(o)
-				}
-			}
-			return fill(d.dir, system.Mount{From: images[i].Root + at})
 		}
 	}
-	return fill(d.dir, system.Mount{Volume: source})
-}
-
-// own says whose the directory's files are, in place of what an image has where it is mounted.
-func (d *sharedDir) own(owners map[string]sim.Owner, at string) {
-	maps.DeleteFunc(owners, func(path string, _ sim.Owner) bool { return strings.HasPrefix(path+"/", at+"/") })
-	for path, o := range d.owners {
-		owners[at+path] = o
+	for i, s := range all.Services { // an empty directory gives its owner
+		for _, m := range s.Mounts {
+			if at := images[i].Place(m.Target); m.Volume == source && images[i].has(at) {
+				return d.copyOf(images[i], at)
+			}
+		}
 	}
+	d.owners, err = fill(d.dir, system.Mount{Volume: source})
+	return err
 }
 
-// fill writes what a mount has at first.
-func fill(to string, m system.Mount) error {
-	var err error
+// copyOf fills the directory with what an image has at a path.
+func (d *sharedDir) copyOf(i *nodeImage, at string) (err error) {
+	d.owners, err = fill(d.dir, system.Mount{From: i.Root + at})
+	for rest, o := range d.owners {
+		d.owners[rest] = sim.Owner{Mode: o.Mode} // the real files are those of who has unpacked them
+		if o, ok := i.Owners[at+rest]; ok {
+			d.owners[rest] = sim.Owner(o)
+		}
+	}
+	return err
+}
+
+// fill writes what a mount has at first, and returns whose its files are: copies are whose the originals are, as in a
+// container, and the rest is root's.
+func fill(to string, m system.Mount) (owners map[string]sim.Owner, err error) {
+	own := sim.Owner{Mode: syscall.S_IFDIR | 0o755}
 	switch {
-	case m.Memory || m.Volume != "" || m.From != "" && !exists(m.From):
+	case m.Memory:
+		own.Mode = syscall.S_IFDIR | syscall.S_ISVTX | 0o777
+		fallthrough
+	case m.Volume != "" || m.From != "" && !exists(m.From):
 		err = os.Mkdir(to, 0o755)
 	case m.From == "":
+		own.Mode = syscall.S_IFREG | m.Mode
 		err = os.WriteFile(to, m.Text, fs.FileMode(m.Mode)|0o600)
 	case isDirectory(m.From):
 		err = os.CopyFS(to, os.DirFS(m.From))
@@ -102,7 +115,8 @@ func fill(to string, m system.Mount) error {
 			err = os.WriteFile(to, b, 0o600)
 		}
 	}
-	return errors.Join(err, restoreModes(m.From, to))
+	owners = map[string]sim.Owner{"": own}
+	return owners, errors.Join(err, restoreModes(m.From, to, owners))
 }
 
 // isDirectory reports whether a service gets a directory if it binds a path: as in Docker also where nothing is.
@@ -113,7 +127,8 @@ func isDirectory(path string) bool {
 
 // restoreModes gives copied files the permissions of the original ones, if there are any, and all of them the time at which machines
 // begin: what is younger than its host's programs would be taken for theirs, and a run would depend on when it was copied.
-func restoreModes(from, to string) error {
+// It adds to owners whose the original ones are.
+func restoreModes(from, to string, owners map[string]sim.Owner) error {
 	at, err := unix.TimeToTimespec(sim.Epoch)
 	if err != nil {
 		return err
@@ -122,12 +137,15 @@ func restoreModes(from, to string) error {
 		if err != nil {
 			return err
 		}
-		if info, missing := os.Stat(from + strings.TrimPrefix(path, to)); from != "" && missing == nil && d.Type()&fs.ModeSymlink == 0 {
+		rest := strings.TrimPrefix(path, to)
+		var st unix.Stat_t
+		if from != "" && unix.Stat(from+rest, &st) == nil && d.Type()&fs.ModeSymlink == 0 {
+			owners[rest] = sim.Owner{UID: st.Uid, GID: st.Gid, Mode: uint32(st.Mode)}
 			own := fs.FileMode(0o600)
 			if d.IsDir() {
 				own = 0o700
 			}
-			err = os.Chmod(path, info.Mode().Perm()|own)
+			err = os.Chmod(path, fs.FileMode(st.Mode).Perm()|own)
 		}
 		return errors.Join(err, unix.UtimesNanoAt(unix.AT_FDCWD, path, []unix.Timespec{at, at}, unix.AT_SYMLINK_NOFOLLOW))
 	})

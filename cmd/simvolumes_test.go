@@ -26,7 +26,7 @@ func TestSharedDirs(t *testing.T) {
 	}
 	i.Owners = map[string]image.Owner{"/data/first": {UID: 5}, "/database": {UID: 6}, "/other": {UID: 7}}
 	all := &system.System{Services: []*system.Service{
-		{Name: "api", Mounts: []system.Mount{{Target: "/empty", Volume: "data"}, {Target: "/etc/api", From: bound, Fixed: true}, {Target: "/a", Volume: "own"}}, Limits: system.Limits{Memory: 1}},
+		{Name: "api", Mounts: []system.Mount{{Target: "/empty", Volume: "data"}, {Target: "/etc/api", From: bound, Fixed: true}, {Target: "/a", Volume: "own"}}, Limits: system.Limits{CPUs: 1}},
 		{Name: "db", Mounts: []system.Mount{{Target: "/link", Volume: "data"}, {Target: "/etc/api", From: bound, Fixed: true}, {Target: "/b", Volume: "other"}}},
 	}}
 	got, err := sharedDirs(room, all, []*nodeImage{i, i})
@@ -41,12 +41,13 @@ func TestSharedDirs(t *testing.T) {
 			t.Errorf("%s: %v, %v", path, info, err)
 		}
 	}
-	owners := map[string]sim.Owner{"/empty": {UID: 1}, "/emptyish": {UID: 2}}
-	got["data"].own(owners, "/empty")
-	if want := map[string]sim.Owner{"/empty/first": {UID: 5}, "/emptyish": {UID: 2}}; !maps.Equal(owners, want) {
-		t.Errorf("owners: got %v, want %v", owners, want)
+	if owners := got["data"].owners; len(owners) != 2 || owners["/first"].UID != 5 || owners[""].UID != 0 {
+		t.Errorf("owners of the volume's files: got %v, want those of the image", owners)
 	}
-	want := []string{"the limits of api have no effect on simulated hosts", "api and db share data: a power cut takes from it only when none of them goes on, as under power:all"}
+	if key, want := got[bound].owners["/key"], (sim.Owner{UID: uint32(os.Getuid()), GID: uint32(os.Getgid()), Mode: 0o100600}); key != want {
+		t.Errorf("owner of a bound file: got %v, want %v", key, want)
+	}
+	want := []string{"cpus and sysctls of api have no effect on simulated hosts", "api and db share data: a power cut takes from it only when none of them goes on, as under power:all"}
 	if notes := unlikeDocker(all, got); !slices.Equal(notes, want) {
 		t.Errorf("got %q, want %q", notes, want)
 	}

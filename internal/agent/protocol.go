@@ -100,6 +100,7 @@ type Report struct {
 	SetUp     bool                     // a program of a service has said that the system is set up
 	Quiet     time.Time                // until which a program of a service wants no faults
 	Spared    []string                 // files that the target relies on and that no power cut has damaged, as they are not in its directory
+	Overran   bool                     // its programs have used more memory than its limit, and nothing has killed them
 }
 
 // Seen is what was observed of a part of a node.

@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,14 +13,14 @@ import (
 )
 
 // Loss is an unexpected end of an agent or of the connection to it. The node has healed
-// itself and its target does not run any more, unless Tripped or Spared is set.
+// itself and its target does not run any more, unless Tripped or Unlike is set.
 type Loss struct {
 	Node string
 	At   time.Time
 	Err  error
 
 	Tripped bool // the agent is still there, but has healed the node because it had lost its controller
-	Spared  bool // nothing is lost, which is the trouble: power cuts did not damage files that the target relies on
+	Unlike  bool // the node is still there, but has been spared what a real one would have met: Err says what, and names it
 }
 
 // Losses returns the losses so far.
@@ -64,14 +65,23 @@ func (c *Cluster) noteTrips(node string, all []string) {
 	}
 }
 
-// noteSpared records that power cuts of a node did not touch its data.
-func (c *Cluster) noteSpared(node string, files []string) {
+// noteUnlike records once what a simulated node was spared: that power cuts did not touch its data, or that it went on
+// with more memory than it may have.
+func (c *Cluster) noteUnlike(node string, r agent.Report) {
 	c.lossesMu.Lock()
 	defer c.lossesMu.Unlock()
-	if len(files) == 0 || slices.ContainsFunc(c.losses, func(l Loss) bool { return l.Node == node && l.Spared }) {
+	if slices.ContainsFunc(c.losses, func(l Loss) bool { return l.Node == node && l.Unlike }) {
 		return
 	}
-	c.losses = append(c.losses, Loss{Node: node, At: time.Now(), Err: errors.New(words.Listing(files)), Spared: true})
+	note := func(format string, args ...any) {
+		c.losses = append(c.losses, Loss{Node: node, At: time.Now(), Err: fmt.Errorf(format, args...), Unlike: true})
+	}
+	if len(r.Spared) > 0 {
+		note("power cuts took nothing from %s's %s, which is not in its directory: keep data in {{.Dir}}", node, words.Listing(r.Spared))
+	}
+	if r.Overran {
+		note("%s used more memory than its limit, which a simulated host does not enforce: --on docker shows whether it is killed for that", node)
+	}
 }
 
 // Exits returns the unexpected exits of the target's processes, in the order of the nodes.
@@ -83,7 +93,7 @@ func (c *Cluster) Exits(ctx context.Context) ([][]proc.Exit, error) {
 		r, err := c.agents[i].Report(ctx, agent.Look{})
 		all[i] = r.Process.Exits
 		c.noteTrips(c.nodes[i].Name, r.Trips)
-		c.noteSpared(c.nodes[i].Name, r.Spared)
+		c.noteUnlike(c.nodes[i].Name, r)
 		for j := range all[i] { // convert to this machine's clock
 			all[i][j].At = time.Now().Add(all[i][j].At.Sub(r.Now))
 		}

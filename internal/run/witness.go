@@ -32,8 +32,8 @@ func (t *Trial) witness(c Cluster, dir *results.Dir, run *results.Run) {
 			run.Lost = append(run.Lost, fmt.Sprintf("%s lost the controller for a while: %s", l.Node, oneLine(l.Err)))
 			continue
 		}
-		if l.Spared {
-			run.Lost = append(run.Lost, fmt.Sprintf("power cuts took nothing from %s's %s, which is not in its directory: keep data in {{.Dir}}", l.Node, oneLine(l.Err)))
+		if l.Unlike {
+			run.Lost = append(run.Lost, oneLine(l.Err))
 			continue
 		}
 		gone[l.Node] = true

@@ -87,6 +87,7 @@
 //	mutex.go                    and those that take mutexes meanwhile
 //	races.go                    where programs lose the processor between two calls
 //	users.go identity.go        who they are, and on what machine
+//	limits.go                   how many threads and how much memory a host may have
 //
 // Descriptors:
 //

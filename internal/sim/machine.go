@@ -101,6 +101,9 @@ type host struct {
 	moves     uint64                // turns of its programs' threads, and signals to them
 	elsewhere map[string]*elsewhere // by path
 	root      *root                 // nil: it sees the real machine's files
+
+	weighed    int64 // when its memory was last measured
+	overMemory bool  // its programs have used more than it has
 }
 
 // filesMost and stackMost are limits of programs. Redis sizes its tables by the one, the kernel lays

@@ -75,7 +75,9 @@ type Host struct {
 	Argv []string // its program; none: nothing runs there at first
 	Env  []string // all of its environment, as KEY=value
 
-	Processors int // that its programs see; 0: as the [Timing] says
+	Processors int   // that its programs see; 0: as the [Timing] says
+	Threads    int   // that its programs may have together; 0: any number
+	Memory     int64 // bytes that they may use together; 0: any number. More is noted, and not refused: see limits.go
 
 	// Mounts are directories that its programs see under other names, so that these are
 	// the same in every run.
@@ -91,7 +93,7 @@ type Host struct {
 // share it.
 type Root struct {
 	Dir    string           // real directory
-	Owners map[string]Owner // by path: files that are not root's, or have permissions that the real ones lack; also of shared mounts
+	Owners map[string]Owner // by path: files that are not root's, or have permissions that the real ones lack
 }
 
 // Owner is whose a file is, and its type and permissions as stat tells them.
@@ -113,6 +115,9 @@ type Mount struct {
 	Memory bool   // its files are lost with the power
 	Fixed  bool   // programs cannot write to it, on a host with an image
 	Shared bool   // other hosts see the directory as well, and a power cut takes from it only if nothing runs on them: see shareddir.go
+
+	// Owners are those of its files on a host with an image, by the rest of their paths: "" for itself. Other files are open to all.
+	Owners map[string]Owner
 }
 
 // Environment is what programs should have in theirs, unless a user says otherwise. Go collects garbage more rarely, as

@@ -12,7 +12,7 @@ import (
 )
 
 // To the real kernel all programs are one user. On hosts with an image the machine keeps them from files, by the owners and
-// modes that they see. What fallacy has put into a mount has no owner until it is given one, and is open to all.
+// modes that they see. A file in a mount that names no owner for it is open to all.
 
 // What a process wants of a file, as the bits of a mode have it.
 const (

@@ -143,6 +143,10 @@ func cloneCall(m *Machine, t *thread, a args) {
 	case syscall.SYS_VFORK:
 		flags = uint64(syscall.SIGCHLD) | syscall.CLONE_VFORK | syscall.CLONE_VM
 	}
+	if m.isCrowded(t.p.host) {
+		t.ret = eagain
+		return
+	}
 	tid, over := m.birth(t, flags)
 	if !over {
 		return
@@ -269,6 +273,7 @@ func (m *Machine) end(p *process, status int) {
 	if p.dead {
 		return
 	}
+	m.weigh(p.host)
 	p.dead = true
 	p.host.moves++
 	m.busy += cpuTime(p.pid)

@@ -104,7 +104,7 @@ func (m *Machine) grant(t *thread, r guest.Request) (a guest.Answer, err error) 
 func (m *Machine) look() []guest.Host {
 	all := make([]guest.Host, len(m.hosts))
 	for i, h := range m.hosts {
-		all[i] = guest.Host{Name: h.Name, Address: h.address(), IPv6: netip.AddrFrom16(toIPv6(h.ip, true)).String(), Spared: h.spared()}
+		all[i] = guest.Host{Name: h.Name, Address: h.address(), IPv6: netip.AddrFrom16(toIPv6(h.ip, true)).String(), Spared: h.spared(), OverMemory: h.overMemory}
 	}
 	for _, p := range m.procs {
 		all[p.host.n].Processes++

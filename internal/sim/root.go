@@ -35,17 +35,28 @@ func newRoot(m *Machine, h *host) (*root, error) {
 		return nil, err
 	}
 	for path, o := range h.Root.Owners {
-		var st syscall.Stat_t
-		real := r.Walk(path, false).Real
-		if !h.shares(real) { // others are hidden by mounts
-			real = image + path
-		}
-		if err := syscall.Lstat(real, &st); err != nil {
+		if err := r.give(image+path, o); err != nil {
 			return nil, fmt.Errorf("look at %s of the image: %w", path, err)
 		}
-		r.owners[inodeOf(&st)] = owner{o.UID, o.GID, o.Mode}
+	}
+	for _, m := range h.Mounts {
+		for path, o := range m.Owners {
+			if err := r.give(m.Dir+path, o); err != nil {
+				return nil, fmt.Errorf("look at %s: %w", m.At+path, err)
+			}
+		}
 	}
 	return r, nil
+}
+
+// give notes whose a real file is at first.
+func (r *root) give(real string, o Owner) error {
+	var st syscall.Stat_t
+	err := syscall.Lstat(real, &st)
+	if err == nil {
+		r.owners[inodeOf(&st)] = owner{o.UID, o.GID, o.Mode}
+	}
+	return err
 }
 
 // replaced has programs see the same file in what took its place.

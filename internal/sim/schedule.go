@@ -85,6 +85,7 @@ func (m *Machine) schedule() {
 		} else if near > 1 {
 			horizon = min(horizon, *m.clock.now+turnMost)
 		}
+		m.weighIfDue(current.p.host)
 		m.allow(current, horizon, m.turn(near))
 		m.step(current)
 		m.preempt = m.preempt || near < len(ready) && *m.clock.now >= m.fast.horizon

@@ -81,9 +81,9 @@ func runShared(t *testing.T, dir string, root *sim.Root, seed uint64, scripts []
 	if err := errors.Join(os.WriteFile(filepath.Join(both, "given"), nil, 0o644), os.WriteFile(filepath.Join(fixed, "a"), []byte("a\n"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	given := &sim.Root{Dir: root.Dir, Owners: map[string]sim.Owner{"/shared/given": {UID: 7, GID: 8, Mode: syscall.S_IFREG | 0o644}}}
+	given := map[string]sim.Owner{"/given": {UID: 7, GID: 8, Mode: syscall.S_IFREG | 0o644}}
 	for _, name := range []string{"n1", "n2", "n3"} {
-		hosts = append(hosts, sim.Host{Name: name, Dir: t.TempDir(), Root: given, Mounts: []sim.Mount{{At: "/sim", Dir: dir}, {At: "/shared", Dir: both, Shared: true}, {At: "/fixed", Dir: fixed, Fixed: true}}})
+		hosts = append(hosts, sim.Host{Name: name, Dir: t.TempDir(), Root: root, Mounts: []sim.Mount{{At: "/sim", Dir: dir}, {At: "/shared", Dir: both, Shared: true, Owners: given}, {At: "/fixed", Dir: fixed, Fixed: true}}})
 	}
 	m, err := sim.New(sim.Options{Seed: seed, Hosts: hosts})
 	if err != nil {

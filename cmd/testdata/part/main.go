@@ -1,13 +1,16 @@
-// Part is a service for tests: serve PORT [UPSTREAM], check URL, exit STATUS, assert TEXT, write FILE, await FILE, install DIR.
+// Part is a service for tests: serve PORT [UPSTREAM], check URL, exit STATUS, assert TEXT, write FILE, await FILE, install DIR,
+// hoard MIB.
 // Under the names of test commands it is these.
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"time"
 )
@@ -77,6 +80,11 @@ func main() {
 			os.Exit(1)
 		}
 		fmt.Println(http.ListenAndServe(":7000", nil))
+	case "hoard":
+		n, _ := strconv.Atoi(args[0])
+		hoard := bytes.Repeat([]byte{1}, n<<20)
+		fmt.Println(http.ListenAndServe(":7000", nil), len(hoard))
+		runtime.KeepAlive(hoard)
 	case "exit":
 		n, _ := strconv.Atoi(args[0])
 		os.Exit(n)

@@ -42,6 +42,7 @@ type Image struct {
 	Groups  []string // further groups of its user
 	Ports   []int    // on which its program listens, in the order of the target's
 	Once    bool     // it is not started again after exit status 0
+	Limited bool     // its host has a limit of memory
 }
 
 // loadImage returns an image; nil if there is none.

@@ -31,12 +31,13 @@ func (n *node) report(look agent.Look) agent.Report {
 		return r
 	}
 	r.Process = n.target.Status()
-	if n.image != nil && n.image.Service {
+	service := n.image != nil && n.image.Service
+	if service {
 		r.SetUp, r.Quiet = agent.Told(n.data())
 	}
-	if n.cut { // only that spares anything
+	if n.cut || service && n.image.Limited { // else there is nothing to tell
 		if answer, err := guest.Ask(guest.Request{Do: guest.Look}); err == nil { // else the looks below fail as well
-			r.Spared = answer.Hosts[n.host].Spared
+			r.Spared, r.Overran = answer.Hosts[n.host].Spared, answer.Hosts[n.host].OverMemory
 		}
 	}
 	r.Parts = make(map[string]agent.Seen)

@@ -78,6 +78,8 @@ type Host struct {
 	// Spared names files outside of the host's directory that its programs wrote, and went on
 	// using after a power cut, which left them as they were.
 	Spared []string `json:"spared,omitempty"`
+	// OverMemory says that its programs have used more memory than its limit, for which Linux would have killed one.
+	OverMemory bool `json:"over_memory,omitempty"`
 }
 
 // Answer answers a request.
