@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs a release of fallacy, with the programs that write Parquet and buckets.
+# Installs a release of fallacy, with the programs that it runs beside itself.
 #
 #   sh install.sh [VERSION]
 #
@@ -65,7 +65,7 @@ else
 	shasum -a 256 -c sum >/dev/null
 fi || fail "$name is damaged: its SHA-256 differs"
 tar -xzf "$name"
-for program in fallacy fallacy-parquet fallacy-bucket fallacy-kafka fallacy-mongodb; do
+for program in fallacy fallacy-parquet fallacy-bucket fallacy-registry fallacy-kafka fallacy-mongodb; do
 	[ -e "fallacy/$program" ] || continue # an older release has fewer
 	cp "fallacy/$program" "$dir/.$program.new"
 	mv -f "$dir/.$program.new" "$dir/$program"

@@ -106,7 +106,7 @@ func serviceImage(s *system.Service, known map[string]*nodeImage) (*nodeImage, e
 	var errs []error
 	for _, name := range names {
 		if known[name] == nil {
-			i, err := getImage(name)
+			i, err := getImage(name, name == s.Image)
 			if err != nil {
 				errs = append(errs, err)
 				continue

@@ -41,12 +41,13 @@ func (t *prepared) imageOfNodes() (*nodeImage, error) {
 	}
 	made := &nodeImage{}
 	if name != "" && name != docker.Host {
-		i, err := getImage(name)
+		installed := len(programs) > 0 && !slices.ContainsFunc(programs, missing)
+		i, err := getImage(name, !installed)
 		switch {
 		case err == nil:
 			made.Image, made.name = i, fmt.Sprintf("the image %s, %.12s", name, i.Digest)
 			made.note = "nodes run from " + made.name
-		case len(programs) > 0 && !slices.ContainsFunc(programs, missing):
+		case installed:
 			made.note = fmt.Sprintf("nodes run what is installed on this machine: %v", err)
 		case t.Image == "" || isInstalled(t.target):
 			return nil, fmt.Errorf("%w; --image host would run what is installed on this machine", err)
@@ -69,8 +70,9 @@ func missing(program string) bool {
 	return err != nil
 }
 
-// getImage returns an image from an archive or a directory, if the name is that of one, or from Docker.
-func getImage(name string) (*image.Image, error) {
+// getImage returns an image from an archive or a directory, if the name is that of one, or from Docker. Without
+// a daemon it asks the image's registry, if it may.
+func getImage(name string, mayPull bool) (*image.Image, error) {
 	home, err := os.UserCacheDir()
 	if err != nil {
 		return nil, fmt.Errorf("find a directory for unpacked images: %w", err)
@@ -79,7 +81,15 @@ func getImage(name string) (*image.Image, error) {
 	if strings.HasSuffix(name, ".tar") || exists(filepath.Join(name, "index.json")) {
 		return image.Unpack(name, cache)
 	}
-	return image.FromDocker(context.Background(), name, cache)
+	i, err := image.FromDocker(context.Background(), name, cache)
+	if !mayPull || !errors.Is(err, image.ErrNoDocker) {
+		return i, err
+	}
+	i, alone := image.FromRegistry(context.Background(), name, cache)
+	if alone != nil {
+		return nil, fmt.Errorf("%w; %w", err, alone)
+	}
+	return i, nil
 }
 
 // begins returns when the clocks of the machine begin: on the day after the image was built, if that is later than

@@ -12,6 +12,9 @@ import (
 	"github.com/moby/moby/client"
 )
 
+// ErrNoDocker is wrapped by the error of [FromDocker] if no daemon can be reached.
+var ErrNoDocker = errors.New("no Docker daemon")
+
 // FromDocker returns an image that the Docker daemon has, by name. It is unpacked below the directory cache unless
 // it is there already; then the daemon is only asked what the name stands for. An image that it does not have is pulled.
 func FromDocker(ctx context.Context, name, cache string) (*Image, error) {
@@ -21,6 +24,9 @@ func FromDocker(ctx context.Context, name, cache string) (*Image, error) {
 	}
 	defer docker.Close()
 	is, err := docker.ImageInspect(ctx, name)
+	if client.IsErrConnectionFailed(err) {
+		return nil, fmt.Errorf("look up the image %s: %w: %w", name, ErrNoDocker, err)
+	}
 	if errdefs.IsNotFound(err) {
 		if err := pull(ctx, docker, name); err != nil {
 			return nil, fmt.Errorf("the image %s does not exist on this machine and cannot be pulled: %w", name, err)

@@ -22,8 +22,8 @@ import (
 
 // programs are what a release has, with the modules that they are built in.
 var programs = []struct{ name, module, pkg string }{
-	{"fallacy", ".", "./cmd/fallacy"}, {"fallacy-parquet", "extras", "./fallacy-parquet"}, {"fallacy-bucket", "extras", "./fallacy-bucket"}, {"fallacy-kafka", "extras", "./fallacy-kafka"},
-	{"fallacy-mongodb", "extras", "./fallacy-mongodb"},
+	{"fallacy", ".", "./cmd/fallacy"}, {"fallacy-parquet", "extras", "./fallacy-parquet"}, {"fallacy-bucket", "extras", "./fallacy-bucket"},
+	{"fallacy-registry", "extras", "./fallacy-registry"}, {"fallacy-kafka", "extras", "./fallacy-kafka"}, {"fallacy-mongodb", "extras", "./fallacy-mongodb"},
 }
 
 // versions match what Go, Debian and GitHub all take for a version.
