@@ -216,8 +216,8 @@ func (t *prepared) testWorkers() int {
 	return min(max(2, 2*runtime.NumCPU()), 8)
 }
 
-// compose makes a hunt fit a system of services, if it is one: it runs in containers, and each run has
-// the length and the clients that a single one would have.
+// compose makes a hunt fit a system of services, if it is one: it runs in containers unless a place has been chosen,
+// and each run has the length and the clients that a single one would have.
 func (h *hunting) compose(flags *pflag.FlagSet) {
 	h.Given = givenIn(flags)
 	if paths, _ := composeFiles(h.What, h.files.More); len(paths) == 0 {

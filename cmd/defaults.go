@@ -22,7 +22,8 @@ func usualFaults(on string) string {
 }
 
 // applyDefaults decides where the nodes run and which faults they meet, if the user left that open.
-// The bundled store runs in the simulated machine wherever that works.
+// The bundled store runs in the simulated machine wherever that works. For a Compose file on the command line
+// placeServices has decided; in a suite it runs in containers, so that a job does not change its place by itself.
 func (t *prepared) applyDefaults() {
 	if t.composed != nil && (t.On == "" || t.Given != nil && !t.isGiven("on")) {
 		t.On, t.usual = "docker", "using --on docker: with --on sim the power is cut as well, and the same seed gives the same history"

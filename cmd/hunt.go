@@ -136,7 +136,16 @@ func (h *hunting) flags(cmd *cobra.Command) {
 const huntFaults = "partition,kill,pause,clock,power,delay"
 
 func (h *hunting) hunt(ctx context.Context, cmd *cobra.Command) error {
-	dir, err := h.search(ctx, cmd.Flags(), newProgress(cmd.ErrOrStderr()))
+	p := newProgress(cmd.ErrOrStderr())
+	h.compose(cmd.Flags())
+	place, err := h.catalogue.placeServices(ctx, h.request, cmd.Flags(), p)
+	if err != nil {
+		return err
+	}
+	if place != "" {
+		p.say("%s", place)
+	}
+	dir, err := h.search(ctx, cmd.Flags(), p)
 	if err != nil {
 		if dir != nil && !h.asJSON && len(dir.Finds) > 0 { // which the trouble has not undone
 			_ = h.tell(cmd.OutOrStdout(), dir, true)

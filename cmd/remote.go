@@ -27,7 +27,7 @@ func remotes() []string { return []string{"local", "sim", "docker", "ssh"} }
 // place describes where the nodes run, and with which programs.
 type place struct {
 	On     string // empty: fallacy decides, and says why in usual
-	usual  string // why the default, the simulated machine, is not used
+	usual  string // a line that says where fallacy has put the nodes, and why
 	Image  string
 	Binary string
 	IPv6   bool

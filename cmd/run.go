@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,8 +23,9 @@ targets" and "fallacy list workloads". Your own system is described by a file,
 language, is its client: see docs/your-system.md. The file can also say what the system
 guarantees and what it lacks; --model, --without and --option do so for a single run.
 
-A Compose file, or its directory, is a system of services, which runs as it is on Docker:
-docker-compose.yaml --tests DIR runs your own tests beside it. See docs/your-containers.md.
+A Compose file, or its directory, is a system of services, which runs as it is: on simulated
+hosts if a short run without faults is valid there, and else on Docker. --tests DIR runs your
+own tests beside it. See docs/your-containers.md.
 
 A node that was written for Maelstrom, in any language, is a target by its file or command:
 ./node, or "python3 node.py". -w names its workload; without it, all are listed. See
@@ -91,12 +93,11 @@ func runCommand(c Catalogue) *cobra.Command {
 			} else if len(r.files.More) > 0 {
 				r.What = ""
 			}
-			r.FaultsGiven, r.Given = cmd.Flags().Changed("faults"), givenIn(cmd.Flags())
-			t, err := c.prepare(r)
+			p := newProgress(cmd.ErrOrStderr())
+			t, err := c.prepareTyped(cmd.Context(), &r, cmd.Flags(), p)
 			if err != nil {
 				return troubled(cmd.OutOrStdout(), err, asJSON)
 			}
-			p := newProgress(cmd.ErrOrStderr())
 			if t.usual != "" {
 				p.say("%s", t.usual)
 			}
@@ -121,6 +122,16 @@ func runCommand(c Catalogue) *cobra.Command {
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the verdict and all findings as JSON")
 	inGroups(cmd)
 	return cmd
+}
+
+// prepareTyped prepares the run that a command line asks for. The flags are bound to r.
+func (c Catalogue) prepareTyped(ctx context.Context, r *request, flags *pflag.FlagSet, p *progress) (_ *prepared, err error) {
+	r.Given = givenIn(flags)
+	if r.usual, err = c.placeServices(ctx, *r, flags, p); err != nil {
+		return nil, err
+	}
+	r.FaultsGiven, r.Given = flags.Changed("faults"), givenIn(flags)
+	return c.prepare(*r)
 }
 
 // flags adds the flags of a run to a command, whose defaults are the values of r.

@@ -1,0 +1,99 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fallacy-dev/fallacy"
+	"github.com/fallacy-dev/fallacy/internal/report"
+	"github.com/fallacy-dev/fallacy/internal/sim"
+	"github.com/fallacy-dev/fallacy/internal/system"
+	"github.com/fallacy-dev/fallacy/results"
+	"github.com/spf13/pflag"
+)
+
+// The services of a Compose file run on simulated hosts if they work there, and else in containers. No file tells whether they
+// do: a program may need a call that the machine refuses, and a test may need the user's environment. So they are tried there
+// first without faults. What fails then would be blamed on a fault later.
+
+// rehearsalTime is how long they are tried.
+const rehearsalTime = 4 * time.Second
+
+// placeServices sets the flag --on if r is about a Compose file and the user has left it open. It returns a line that says
+// which place it has chosen and why; "" if it has not.
+func (c Catalogue) placeServices(ctx context.Context, r request, flags *pflag.FlagSet, p *progress) (line string, err error) {
+	if paths, _ := composeFiles(r.What, r.files.More); len(paths) == 0 || flags.Changed("on") {
+		return "", nil
+	}
+	r.On, r.FaultsGiven = "sim", flags.Changed("faults")
+	r.give("on")
+	_, refused := c.prepare(r)
+	t, err := c.prepare(r.rehearsal())
+	if refused != nil || err != nil {
+		return "", nil // the run itself reports what is wrong with the request
+	}
+	obstacle := onlyInContainers(t.composed.project.System)
+	if obstacle == nil {
+		p.say("trying the services on simulated hosts, without faults; --on sim or --on docker skips that")
+		obstacle = t.rehearse(ctx)
+	}
+	switch {
+	case ctx.Err() != nil:
+		return "", errors.New("interrupted before the run began")
+	case obstacle != nil:
+		return fmt.Sprintf("using --on docker: %v", obstacle), flags.Set("on", "docker")
+	}
+	return "using --on sim: the power is cut as well, and the same seed gives the same history", flags.Set("on", "sim")
+}
+
+// rehearsal returns the request for a short run of the same system and workload without faults.
+func (r request) rehearsal() request {
+	r.reset("plan", "races", "timing", "trace", "start-seed")
+	r.Faults, r.FaultsGiven, r.Time, r.Checkers, r.repeat = "none", true, rehearsalTime, nil, false
+	r.give("faults", "time")
+	return r
+}
+
+// onlyInContainers returns why a system cannot run on simulated hosts as its file says, if that is known beforehand.
+func onlyInContainers(all *system.System) error {
+	if err := sim.Supported(); err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(all.Services, func(s *system.Service) bool {
+		return s.Limits.Memory > 0 || s.Limits.CPUs > 0 || len(s.Limits.Sysctls) > 0
+	}); i >= 0 {
+		return fmt.Errorf("%s has sysctls or a limit of memory or processors, which simulated hosts do not enforce", all.Services[i].Name)
+	}
+	return nil
+}
+
+// rehearse does the run, and returns why it was not valid. Only then is it kept.
+func (t *prepared) rehearse(ctx context.Context) (err error) {
+	if t.Runs, err = os.MkdirTemp("", "fallacy-rehearsal-"); err != nil {
+		return err
+	}
+	made, dir, err := t.run(ctx, nil)
+	switch {
+	case ctx.Err() != nil || err == nil && made.Verdict == fallacy.Valid:
+		return os.RemoveAll(t.Runs)
+	case err != nil:
+		_ = os.Remove(t.Runs) // if it is empty; else the error names the logs in it
+		return fmt.Errorf("the services do not run on simulated hosts: %s", strings.Join(strings.Fields(err.Error()), " "))
+	}
+	return fmt.Errorf("on simulated hosts a run without faults was %s: %s; it is kept in %s", made.Verdict, mainReason(made), dir)
+}
+
+// mainReason returns the first anomaly of a run, or else why it is unknown.
+func mainReason(run results.Run) string {
+	for _, f := range run.Findings {
+		if len(f.Anomalies) > 0 {
+			return f.Anomalies[0].Name + ": " + report.Brief(f.Anomalies[0].Why)
+		}
+	}
+	return run.Reason
+}
