@@ -255,7 +255,7 @@ type Hopeless interface {
 }
 
 // Inheriting is a target whose nodes read variables of the environment that fallacy runs in. Those that run as
-// processes see all of it anyway, simulated ones only what is named here.
+// processes see all of it anyway, simulated ones and containers of this machine's programs only what is named here.
 type Inheriting interface {
 	// Inherited returns the names of the variables.
 	Inherited() []string

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/internal/sim"
@@ -34,8 +35,16 @@ func (t *prepared) applyDefaults() {
 	t.steady()
 	if !t.FaultsGiven && t.Faults == defaultFaults {
 		t.Faults = usualFaults(t.On)
+		if target, ok := t.target.(oneAddress); ok && target.HasOneAddress() && t.On == "local" {
+			t.Faults = strings.TrimPrefix(t.Faults, "partition,")
+			t.usual = "using --on local without partitions, as these nodes bypass fallacy's links there: --on sim and --on docker can cut them"
+		}
 	}
 }
+
+// oneAddress is a target whose nodes may tell each other one address. On one host that is none of fallacy's links, so
+// that a partition would have no effect.
+type oneAddress interface{ HasOneAddress() bool }
 
 // usualPlace returns the place for a target, and why it is not the simulated machine.
 func usualPlace(target fallacy.Target) (on, why string) {

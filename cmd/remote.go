@@ -161,7 +161,7 @@ func (t *prepared) dial(ctx context.Context, ports []string, note func(string)) 
 		}
 		return docker.New(ctx, docker.Options{
 			System: services,
-			Binary: self, Args: []string{"agent"}, Image: t.Image, Target: image, Program: t.Binary,
+			Binary: self, Args: []string{"agent"}, Image: t.Image, Target: image, Program: t.Binary, HostEnv: t.inherited(),
 			Ports: ports, Fixed: t.listensAnywhere(), Packets: t.onPackets(), Clocks: t.onClocks(), IPv6: t.IPv6, Note: note,
 		})
 	}

@@ -47,6 +47,7 @@ type Options struct {
 	Image   string        // name of the image, or Host; empty: the target's default
 	Target  fallacy.Image // source of the target's programs; zero: the agent's binary
 	Program string        // file of a static program to use as the target's own
+	HostEnv []string      // further environment if the programs are those of this machine, such as where they are installed
 
 	// System has a service for every node, each with an image, a command and files of its own; the
 	// options above are then of no use. It is completed from the images. Nil: all nodes are alike.

@@ -74,6 +74,7 @@ func (d *Dialer) hostImage(ctx context.Context) (image, error) {
 	if err != nil {
 		return image{}, err
 	}
+	d.opts.Env = slices.Concat(d.opts.Env, d.opts.HostEnv)
 	im, err := d.made(ctx, "fallacy-host", t)
 	im.name = strings.Join(d.opts.Target.Programs, ", ") + " as installed on this machine, and nothing else"
 	return im, err

@@ -45,7 +45,7 @@ type File struct {
 // with.
 type Install struct {
 	Programs []string `yaml:"programs"` // names in PATH; their libraries are included
-	Files    []string `yaml:"files"`    // absolute paths of files and directories
+	Files    []string `yaml:"files"`    // absolute paths of files and directories; they may begin with a variable, as in ${KAFKA_HOME:-/opt/kafka}/libs
 }
 
 // System describes how a target runs and what it guarantees. A topology or a variant can
@@ -54,6 +54,7 @@ type System struct {
 	Node         Node                      `yaml:"node"`          // how a node is started
 	StartTimeout time.Duration             `yaml:"start_timeout"` // time limit until all nodes are ready
 	NotOn        map[string]string         `yaml:"not_on"`        // by local and sim: why the nodes cannot run there
+	OneAddress   bool                      `yaml:"one_address"`   // nodes tell each other one address, which bypasses fallacy's links with --on local
 	Setup        Steps                     `yaml:"setup"`         // run once, when all nodes have started, before they are asked whether they are ready
 	Ready        Probe                     `yaml:"ready"`         // tells when a node serves; default: it accepts connections to the port client
 	Leader       Probe                     `yaml:"leader"`        // tells whether a node leads

@@ -2,6 +2,7 @@ package external
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ import (
 // Image returns the source of the programs: what the description names, the programs that
 // argv begins with, and the interpreters of scripts among the copied files.
 func (t *target) Image() fallacy.Image {
-	im := fallacy.Image{Name: cmp.Or(t.File.Image, t.Record.Image), Only: t.File.Image != "", Programs: slices.Clone(t.Install.Programs), Files: t.Install.Files}
+	im := fallacy.Image{Name: cmp.Or(t.File.Image, t.Record.Image), Only: t.File.Image != "", Programs: slices.Clone(t.Install.Programs), Files: t.Install.paths()}
 	add := func(name string) {
 		installed := filepath.Base(name) == name || filepath.IsAbs(name)
 		if installed && !strings.ContainsAny(name, "{ ") && !slices.Contains(im.Programs, name) {
@@ -54,6 +55,24 @@ func (t *target) Image() fallacy.Image {
 		im.Name, im.Only = t.roles[0].Image, true
 	}
 	return im
+}
+
+// paths returns the files, with the values of variables. What begins with one and does not exist is left out: node.needs
+// tells the user how to get it.
+func (i Install) paths() (all []string) {
+	for _, path := range i.Files {
+		if strings.HasPrefix(path, "$") {
+			path = os.Expand(path, func(variable string) string {
+				name, otherwise, _ := strings.Cut(variable, ":-")
+				return cmp.Or(os.Getenv(name), otherwise, "\x00") // so that $UNSET/lib is not /lib
+			})
+			if _, err := os.Stat(path); err != nil {
+				continue
+			}
+		}
+		all = append(all, path)
+	}
+	return all
 }
 
 // containers returns what is different for the containers of some nodes.

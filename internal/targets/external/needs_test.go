@@ -2,6 +2,7 @@ package external
 
 import (
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -87,5 +88,14 @@ func TestWhatCannotBeUsed(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", client, err, want)
 		}
+	}
+}
+
+func TestInstalledFilesByVariables(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("SERVER_HOME", home)
+	install := Install{Files: []string{"/not/there", "${SERVER_HOME:-/usr}", "$SERVER_HOME/none", "${OTHER_HOME:-/usr}/lib", "$OTHER_HOME/usr"}}
+	if got, want := install.paths(), []string{"/not/there", home, "/usr/lib"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

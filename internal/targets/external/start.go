@@ -11,6 +11,9 @@ import (
 // default.
 func (t *target) StartTimeout() time.Duration { return t.base.StartTimeout }
 
+// HasOneAddress reports whether nodes on one host reach each other past fallacy's links.
+func (t *target) HasOneAddress() bool { return t.base.OneAddress }
+
 // ExpectedExits returns the description's patterns for exits that are no crash.
 func (t *target) ExpectedExits() []string { return t.base.Node.Exits }
 

@@ -37,7 +37,7 @@ func (f *File) validate() error {
 		complain("$.client", "%s: these are settings of a protocol: set protocol, or pass them to the program in env", strings.Join(slices.Sorted(maps.Keys(f.Client.settings())), ", "))
 	}
 	for i, path := range f.Install.Files {
-		if !filepath.IsAbs(path) {
+		if !filepath.IsAbs(path) && !strings.HasPrefix(path, "$") {
 			complain(fmt.Sprintf("$.install.files[%d]", i), "%q is not an absolute path: name the file as it is on this machine", path)
 		}
 	}

@@ -10,8 +10,7 @@ doc: |
   written and read at QUORUM, which its manual calls strong as well: of two writes the one with the later time stamp stays, and
   one that was acknowledged vanishes behind that of a node whose clock is ahead.
 
-  Nodes take half a minute and more to serve again: --quiet-time 15s --recovery 120s leaves them the time. They tell each other
-  one address, past fallacy's links: --on local cannot cut them from each other, and says so. --on sim can.
+  Nodes take half a minute and more to serve again: --quiet-time 15s --recovery 120s leaves them the time.
 record:
   package: Cassandra's archive
   image: cassandra:5.0
@@ -28,8 +27,10 @@ record:
 workload: register
 nodes: 3
 ports: [client, storage]
+one_address: true
 start_timeout: 300s
 inherit: [CASSANDRA_HOME]
+install: {programs: [sh, java, ls], files: ["${CASSANDRA_HOME:-/opt/cassandra}/lib"]}
 node:
   needs: [java, "${CASSANDRA_HOME:-/opt/cassandra}/lib"]
   argv: [sh, start.sh]

@@ -5,8 +5,6 @@ doc: |
 
   Every node is a monitor, an OSD with BlueStore on a file, and a gateway. An object has three replicas, of which two have to be up.
 
-  Nodes tell each other one address, past fallacy's links: --on local cannot cut them from each other. --on docker and sim can.
-
   A put that loses a race with another one is acknowledged and dropped, as if it had been overwritten at once. That cannot be if the
   other one was conditional: the workload register finds it without any fault. --without cas leaves conditional puts out.
 record:
@@ -20,6 +18,7 @@ record:
 workload: register
 nodes: 3
 ports: [client, mon]
+one_address: true
 start_timeout: 180s
 install:
   programs: [sh, bash, mkdir, /usr/bin/python3, ceph, ceph-conf, ceph-mon, ceph-osd, monmaptool, radosgw, radosgw-admin]

@@ -8,8 +8,6 @@ doc: |
 
   DataNodes sync a file before it is closed, as hsync has them do. With --bug unsynced, which is the default of HDFS, they only have it in
   memory, as after hflush, and it is gone when all of them lose power.
-
-  Nodes tell each other one address, past fallacy's links: --on local cannot cut them from each other. --on sim can.
 record:
   package: Hadoop's archive
   own: the directory in HADOOP_HOME
@@ -25,8 +23,10 @@ record:
 workload: set
 nodes: 4
 ports: [client, ipc, data]
+one_address: true
 start_timeout: 180s
 inherit: [HADOOP_HOME]
+install: {programs: [sh, java, bash, chmod, df, id, ls, stat], files: ["${HADOOP_HOME:-/opt/hadoop}/share/hadoop"]}
 node:
   needs: [java, "${HADOOP_HOME:-/opt/hadoop}/share/hadoop/hdfs"]
   files:

@@ -47,6 +47,7 @@ nodes: 3
 ports: [client, peer, controller]
 start_timeout: 180s
 inherit: [KAFKA_HOME]
+install: {programs: [sh, java, ls], files: ["${KAFKA_HOME:-/opt/kafka}/libs"]}
 node:
   needs: [java, "${KAFKA_HOME:-/opt/kafka}/libs"]
   before: [sh, start.sh, format]

@@ -11,8 +11,7 @@ doc: |
   another one has acknowledged: reads are stale without any fault, and the workload register finds that. With --topology
   galera-synced, which sets wsrep_sync_wait, a node first applies what it has received, and nothing is found.
 
-  Galera's nodes tell each other one address, past fallacy's links: --on local cannot cut them from each other, and says so. --on
-  sim can. In containers they need an image that has Galera, such as the official one. fallacy run galera is short for this topology.
+  In containers Galera needs an image that has it, such as the official one. fallacy run galera is short for this topology.
 record:
   package: "Debian: mariadb-server, and galera-4 for a cluster"
   own: mariadbd and mariadb-install-db in PATH
@@ -53,6 +52,7 @@ x-galera: &galera
   nodes: 3
   workload: register
   promise: {append: snapshot-isolation, rw-register: snapshot-isolation} # between nodes only writes conflict
+  one_address: true
   start_timeout: 120s
   node:
     needs: [mariadbd, mariadb-install-db, /usr/lib/galera/libgalera_smm.so]
@@ -95,7 +95,7 @@ x-galera: &galera
         fi
         touch begun
         server --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-cluster-name=fallacy --wsrep-node-name={{.Node}} \
-          --wsrep-cluster-address=gcomm://{{join "," (.Nodes.At "peer")}} --wsrep-node-address={{host .Listen.peer}} \
+          --wsrep-cluster-address=gcomm://{{range .Nodes}}{{if gt .Index 1}},{{end}}{{if $.Shared}}{{.Listen.peer}}{{else}}{{.At.peer}}{{end}}{{end}} --wsrep-node-address={{host .Listen.peer}} \
           --wsrep-sst-method=rsync --wsrep-sst-receive-address={{.Listen.copy}} --wsrep-start-position="$position" \
           --wsrep-sync-wait={{if eq .Topology "galera-synced"}}7{{else}}0{{end}} \
           --wsrep-provider-options="gmcast.listen_addr=tcp://{{.Listen.peer}};ist.recv_addr={{.Listen.missed}};gcache.size=32M"

@@ -12,8 +12,6 @@ doc: |
 
   Before version 3.0.3 a leader that was paused for longer than its key lives may take the key back, and what its successor has
   acknowledged is lost (patroni/patroni#2689).
-
-  Members tell each other one address, past fallacy's links: --on local cannot cut them from each other. --on sim can.
 record:
   package: "Debian: patroni, python3-etcd, postgresql, etcd-server and haproxy"
   own: patroni, postgres and etcd in PATH
@@ -36,6 +34,7 @@ ports: [client, api]
 install:
   programs: [sh, patroni, /usr/bin/python3, readlink, postgres, etcd, haproxy]
   files: [/bin/sh, /usr/share/postgresql, /usr/lib/postgresql, /usr/lib/python3, /usr/lib/x86_64-linux-gnu/ossl-modules]
+one_address: true
 start_timeout: 120s
 node:
   user: unprivileged # PostgreSQL refuses to run as root

@@ -9,8 +9,7 @@ doc: |
   A filer keeps the changes for the others in memory for up to a minute. If it is killed while another one is down or behind, that
   one never gets them: see docs/findings.md.
 
-  Nodes tell each other one address, past fallacy's links: --on local cannot cut them from each other. --on docker and sim can. In the
-  simulated machine version 4.18 may hold up a run after kills, as its processes then compute without end.
+  In the simulated machine version 4.18 may hold up a run after kills, as its processes then compute without end.
 record:
   package: "conda-forge: seaweedfs"
   own: weed in PATH
@@ -27,6 +26,7 @@ workload: set
 nodes: 3
 ports: [client, s3grpc, master, mastergrpc, volume, volumegrpc, filer, filergrpc]
 install: {programs: [weed, mkdir, grep]}
+one_address: true
 start_timeout: 120s
 node:
   needs: [weed]
