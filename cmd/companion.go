@@ -8,6 +8,7 @@ import (
 	"os/exec"
 
 	programs "github.com/fallacy-dev/fallacy/internal/companion"
+	"github.com/fallacy-dev/fallacy/protocols"
 )
 
 // Programs of the module extras. They use libraries that are larger than the rest of
@@ -30,4 +31,17 @@ func companion(ctx context.Context, name string, in io.Reader, out io.Writer, ar
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	return nil
+}
+
+// companion returns the name of the program of the module extras that the run's clients need; "" if there is none.
+func (t *prepared) companion() string {
+	if t.composed != nil && t.composed.asked != nil {
+		if p, err := protocols.Find(protocols.All(), t.composed.question.protocol); err == nil {
+			return p.Program
+		}
+	}
+	if target, ok := t.target.(interface{ Companion() string }); ok {
+		return target.Companion()
+	}
+	return ""
 }

@@ -1,4 +1,4 @@
-// Package companion finds the programs of the module extras. They use libraries that are larger than the rest of
+// Package companion finds or builds the programs of the module extras. They use libraries that are larger than the rest of
 // fallacy, and that few users need.
 package companion
 
@@ -8,9 +8,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"sync"
 )
 
-// Find returns the path of a program, which is in the directory of this one or in PATH.
+// Names are those of the programs.
+var Names = []string{"fallacy-bucket", "fallacy-kafka", "fallacy-mongodb", "fallacy-parquet", "fallacy-registry"}
+
+// builds has a function for each name that builds the program when it is first called.
+var builds sync.Map
+
+// Find returns the path of a program, which is in the directory of this one or in PATH. Otherwise it builds the program, if
+// Go is installed and the source of this one is known.
 func Find(name string) (string, error) {
 	if self, err := os.Executable(); err == nil {
 		if path, err := exec.LookPath(filepath.Join(filepath.Dir(self), name)); err == nil {
@@ -18,8 +27,17 @@ func Find(name string) (string, error) {
 		}
 	}
 	path, err := exec.LookPath(name)
-	if errors.Is(err, exec.ErrNotFound) {
-		return "", fmt.Errorf("%s is neither in PATH nor beside fallacy: releases have it (see install.sh), and in a clone of fallacy \"go build -C extras -o .. ./%s\" builds it", name, name)
+	if !errors.Is(err, exec.ErrNotFound) {
+		return path, err
 	}
-	return path, err
+	missing := fmt.Errorf("%s is neither in PATH nor beside fallacy: releases have it (see install.sh), and in a clone of fallacy \"go build -C extras -o .. ./%s\" builds it", name, name)
+	s := ownSource()
+	if _, err := exec.LookPath("go"); err != nil || s == (source{}) || !slices.Contains(Names, name) {
+		return "", missing
+	}
+	build, _ := builds.LoadOrStore(name, sync.OnceValues(func() (string, error) { return s.build(name) }))
+	if path, err = build.(func() (string, error))(); err != nil {
+		return "", fmt.Errorf("%w; building it has failed: %w", missing, err)
+	}
+	return path, nil
 }

@@ -45,8 +45,8 @@ func (t *target) Image() fallacy.Image {
 			}
 		}
 	}
-	if t.protocol != nil && t.protocol.Program != "" {
-		if path, err := companion.Find(t.protocol.Program); err == nil { // or else it was told before
+	if name := t.Companion(); name != "" {
+		if path, err := companion.Find(name); err == nil { // or else it was told before
 			add(path)
 		}
 	}
@@ -55,6 +55,14 @@ func (t *target) Image() fallacy.Image {
 		im.Name, im.Only = t.roles[0].Image, true
 	}
 	return im
+}
+
+// Companion returns the name of the program of the module extras that its clients run; "" if there is none.
+func (t *target) Companion() string {
+	if t.protocol == nil {
+		return ""
+	}
+	return t.protocol.Program
 }
 
 // paths returns the files, with the values of variables. What begins with one and does not exist is left out: node.needs
