@@ -106,7 +106,7 @@ func (w *walk) rest() []byte {
 	const stack, red = 1024, 128            // it may use what is below its end
 	b := make([]byte, 1<<14)
 	into := [2]uint64{uint64(uintptr(unsafe.Pointer(&b[0]))), uint64(len(b) - stack - 8)}
-	if ptrace.Request(request, w.t.tid, extended, uintptr(unsafe.Pointer(&into))) != nil {
+	if ptrace.RequestAt(request, w.t.tid, extended, unsafe.Pointer(&into)) != nil {
 		into[1] = 0
 	}
 	b = b[:into[1]+stack+8]

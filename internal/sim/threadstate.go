@@ -48,8 +48,8 @@ func observe(tid int) (s threadState, err error) {
 	b := make([]byte, 16<<10)
 	v := vector(b)
 	err = errors.Join(
-		ptrace.Request(ptraceGetRegSet, tid, extendedState, uintptr(unsafe.Pointer(&v))),
-		ptrace.Request(ptraceGetSigMask, tid, 8, uintptr(unsafe.Pointer(&s.mask))))
+		ptrace.RequestAt(ptraceGetRegSet, tid, extendedState, unsafe.Pointer(&v)),
+		ptrace.RequestAt(ptraceGetSigMask, tid, 8, unsafe.Pointer(&s.mask)))
 	s.extended = b[:v.Len]
 	var info [88]byte // its first byte says where the thread stands
 	if n, _, e := syscall.RawSyscall6(syscall.SYS_PTRACE, ptraceGetCallInfo, uintptr(tid), uintptr(len(info)), uintptr(unsafe.Pointer(&info)), 0, 0); e == 0 && n > 0 {
@@ -77,8 +77,8 @@ func (s *threadState) resume(tid int) error {
 	}
 	v := vector(s.extended)
 	return errors.Join(
-		ptrace.Request(ptraceSetRegSet, tid, extendedState, uintptr(unsafe.Pointer(&v))),
-		ptrace.Request(ptraceSetSigMask, tid, 8, uintptr(unsafe.Pointer(&s.mask))))
+		ptrace.RequestAt(ptraceSetRegSet, tid, extendedState, unsafe.Pointer(&v)),
+		ptrace.RequestAt(ptraceSetSigMask, tid, 8, unsafe.Pointer(&s.mask)))
 }
 
 // caller has a thread that stands still make calls at an instruction that makes them.
@@ -94,7 +94,7 @@ func newCaller(tid int, s *threadState, instruction uint64) *caller {
 	c := &caller{tid: tid, regs: s.regs}
 	c.regs.Rip, c.regs.Orig_rax = instruction, ^uint64(0)
 	mask := allButTrap
-	c.err = ptrace.Request(ptraceSetSigMask, tid, 8, uintptr(unsafe.Pointer(&mask)))
+	c.err = ptrace.RequestAt(ptraceSetSigMask, tid, 8, unsafe.Pointer(&mask))
 	if s.before {
 		ptrace.SetRegs(tid, &c.regs)
 		c.step()

@@ -43,14 +43,23 @@ func Request(req, tid int, addr, data uintptr) error {
 	return nil
 }
 
+// RequestAt makes a request that reads or writes the caller's memory. As a number, the address of a variable would be
+// wrong once the stack has moved.
+func RequestAt(req, tid int, addr uintptr, data unsafe.Pointer) error {
+	if _, _, e := syscall.RawSyscall6(syscall.SYS_PTRACE, uintptr(req), uintptr(tid), addr, uintptr(data), 0, 0); e != 0 {
+		return e
+	}
+	return nil
+}
+
 // GetRegs reads a thread's registers.
 func GetRegs(tid int, r *syscall.PtraceRegs) {
-	_ = Request(syscall.PTRACE_GETREGS, tid, 0, uintptr(unsafe.Pointer(r)))
+	_ = RequestAt(syscall.PTRACE_GETREGS, tid, 0, unsafe.Pointer(r))
 }
 
 // SetRegs sets a thread's registers.
 func SetRegs(tid int, r *syscall.PtraceRegs) {
-	_ = Request(syscall.PTRACE_SETREGS, tid, 0, uintptr(unsafe.Pointer(r)))
+	_ = RequestAt(syscall.PTRACE_SETREGS, tid, 0, unsafe.Pointer(r))
 }
 
 // Resume lets a thread go on as how says, and delivers a signal to it if sig is not 0.
