@@ -16,7 +16,7 @@ start() {
 }
 
 start
-for try in 1 2 3 4 5 6 7 8 9 10; do
+for _ in 1 2 3 4 5 6 7 8 9 10; do
 	java org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:22181 create /written x 2>&1 | tee "$dir/client" | grep 'Created /written' && break
 	sleep 1
 done

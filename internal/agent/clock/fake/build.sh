@@ -9,7 +9,8 @@ trap 'rm -f "$object"' EXIT
 assemble() { # name, prefixes of the tools, each to be tried
     name=$1; shift
     for prefix in "$@"; do
-        command -v "${prefix}as" >/dev/null && command -v "${prefix}objcopy" >/dev/null || continue
+        command -v "${prefix}as" >/dev/null || continue
+	command -v "${prefix}objcopy" >/dev/null || continue
         "${prefix}as" -o "$object" "$here/$name.S" 2>/dev/null || continue
         "${prefix}objcopy" -O binary -j .text "$object" "$out/$name.bin"
         echo "$name"
