@@ -132,7 +132,7 @@ func listQuestions(w io.Writer) error {
 
 // run runs an experiment and says what happened.
 func (l lesson) run(cmd *cobra.Command, e *learn.Experiment) error {
-	t, err := l.trial(cmd.Context(), e)
+	t, err := l.recording(cmd.Context(), e)
 	if err != nil {
 		return err
 	}
@@ -149,7 +149,7 @@ func (l lesson) run(cmd *cobra.Command, e *learn.Experiment) error {
 	return judged(r.Verdict)
 }
 
-func (l lesson) trial(ctx context.Context, e *learn.Experiment) (learn.Trial, error) {
+func (l lesson) recording(ctx context.Context, e *learn.Experiment) (learn.Recording, error) {
 	if l.seed == 0 {
 		t, err := e.Search(ctx)
 		if err != nil || !l.mended {
@@ -160,8 +160,8 @@ func (l lesson) trial(ctx context.Context, e *learn.Experiment) (learn.Trial, er
 	return e.Run(ctx, l.seed, l.mended)
 }
 
-// recordOf returns what is known of a trial besides its history.
-func recordOf(e *learn.Experiment, t learn.Trial, mended bool) results.Run {
+// recordOf returns what is known of a recording besides its history.
+func recordOf(e *learn.Experiment, t learn.Recording, mended bool) results.Run {
 	r := results.Run{
 		Name: "learn/" + e.Name, Target: "learn", Workload: t.Workload.Name, Seed: t.Seed, Nodes: t.Nodes, Front: t.Front, Concurrency: t.Concurrency, Rate: t.Rate,
 		Command: []string{"fallacy", "learn", e.Name, "--seed", strconv.FormatUint(t.Seed, 10)},

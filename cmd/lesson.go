@@ -22,7 +22,7 @@ import (
 // teach runs an experiment for the pages of fallacy serve.
 func teach(ctx context.Context, e *learn.Experiment, mended bool, page io.Writer) (serve.Lesson, error) {
 	l := lesson{mended: mended}
-	t, err := l.trial(ctx, e)
+	t, err := l.recording(ctx, e)
 	if err != nil {
 		return serve.Lesson{}, err
 	}
@@ -33,8 +33,8 @@ func teach(ctx context.Context, e *learn.Experiment, mended bool, page io.Writer
 	return shown(e, t, r, evidenceMost), err
 }
 
-// shown says what a trial has shown, with at most so many lines of evidence.
-func shown(e *learn.Experiment, t learn.Trial, r results.Run, most int) serve.Lesson {
+// shown says what a recording has shown, with at most so many lines of evidence.
+func shown(e *learn.Experiment, t learn.Recording, r results.Run, most int) serve.Lesson {
 	l := serve.Lesson{Verdict: r.Verdict, Run: fmt.Sprintf("seed %d, %s (%d ok) on %s", t.Seed, words.Some(r.Ops.Invoked, "operation"), r.Ops.OK, words.Some(len(t.Nodes), "node"))}
 	if len(e.Faults) > 0 {
 		l.Run += " under " + strings.Join(e.Faults, ", ")
@@ -56,7 +56,7 @@ func shown(e *learn.Experiment, t learn.Trial, r results.Run, most int) serve.Le
 }
 
 // tell prints at most ten lines: what one expects, what happened, what mends it, and where it happened.
-func (l lesson) tell(w io.Writer, e *learn.Experiment, t learn.Trial, r results.Run) {
+func (l lesson) tell(w io.Writer, e *learn.Experiment, t learn.Recording, r results.Run) {
 	s := shown(e, t, r, evidenceMost)
 	fmt.Fprintln(w, e.Question)
 	fmt.Fprintln(w, "expected: "+e.Expected)
@@ -197,7 +197,11 @@ func meanwhile(h fallacy.History, ops []int) string {
 		case e.To <= from:
 			before = fmt.Sprintf("before, from %v to %v: %s%s", inShort(e.From), inShort(e.To), e.What, since(h, e.To))
 		case e.From < to:
-			for part := range strings.SplitSeq(e.What, "; ") {
+			parts := e.Damage.Clauses()
+			if len(parts) == 0 {
+				parts = []string{e.What}
+			}
+			for _, part := range parts {
 				if !slices.Contains(during, part) {
 					during = append(during, part)
 				}

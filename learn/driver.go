@@ -13,17 +13,17 @@ import (
 
 // driver lets clients and nemeses act on a world, and records what they do.
 type driver struct {
-	ctx     context.Context
-	world   *world
-	trial   Trial
-	sched   *schedule.Scheduler
-	chance  fallacy.Chance
-	clients []fallacy.Client // by worker
-	history fallacy.History
+	ctx       context.Context
+	world     *world
+	recording Recording
+	sched     *schedule.Scheduler
+	chance    fallacy.Chance
+	clients   []fallacy.Client // by worker
+	history   fallacy.History
 }
 
-func newDriver(ctx context.Context, w *world, t Trial, chance fallacy.Chance) *driver {
-	d := &driver{ctx: ctx, world: w, trial: t, chance: chance.At("nemesis"), sched: schedule.New(t.Concurrency, chance.At("generator"))}
+func newDriver(ctx context.Context, w *world, t Recording, chance fallacy.Chance) *driver {
+	d := &driver{ctx: ctx, world: w, recording: t, chance: chance.At("nemesis"), sched: schedule.New(t.Concurrency, chance.At("generator"))}
 	d.sched.Pace(t.Rate, chance.At("pace"))
 	for _, n := range t.Nemeses {
 		d.sched.Nemesis(n.Name, n.Schedule, chance.At(n.Name))
@@ -60,11 +60,11 @@ func request[A any](ctx context.Context, c conn, m any) (answer A, err error) {
 
 // connect opens a client for each worker. Workers take turns with the nodes in front.
 func (d *driver) connect(open func(conn) fallacy.Conn) error {
-	for i := range d.trial.Concurrency {
+	for i := range d.recording.Concurrency {
 		n := &node{name: "c" + strconv.Itoa(i+1), client: true, world: d.world}
 		d.world.nodes[n.name] = n
 		n.start()
-		client, err := d.trial.Workload.ClientOver(open(conn{client: n, to: d.nodeOf(i)}))
+		client, err := d.recording.Workload.ClientOver(open(conn{client: n, to: d.nodeOf(i)}))
 		if err != nil {
 			return err
 		}
@@ -73,7 +73,7 @@ func (d *driver) connect(open func(conn) fallacy.Conn) error {
 	return nil
 }
 
-func (d *driver) nodeOf(worker int) string { return d.trial.Front[worker%len(d.trial.Front)] }
+func (d *driver) nodeOf(worker int) string { return d.recording.Front[worker%len(d.recording.Front)] }
 
 // Limits on the phases after the operations under faults.
 const (
@@ -84,13 +84,13 @@ const (
 // run lets clients and faults act for a while, then heals all, then lets clients read what is left.
 // These are the phases of any other run.
 func (d *driver) run(length time.Duration) {
-	d.sched.Plan(d.trial.Workload.Generator)
+	d.sched.Plan(d.recording.Workload.Generator)
 	d.phase(length)
 	d.sched.Held = true
 	d.sched.Last(func() fallacy.Generator { return healOnce{} })
 	d.phase(healTime)
 	d.sched.Held = false
-	d.sched.Plan(d.trial.Workload.Final)
+	d.sched.Plan(d.recording.Workload.Final)
 	d.phase(finalTime)
 }
 
@@ -133,7 +133,7 @@ func (d *driver) complete(op fallacy.Op) { d.sched.Complete(d.record(op)) }
 
 // invoke lets a client perform op.
 func (d *driver) invoke(op fallacy.Op) {
-	worker := op.Process % d.trial.Concurrency
+	worker := op.Process % d.recording.Concurrency
 	op.Node = d.nodeOf(worker)
 	op = d.record(op)
 	d.world.nodes["c"+strconv.Itoa(worker+1)].spawn(func() {
@@ -161,7 +161,7 @@ func (d *driver) act(op fallacy.Op) {
 	for _, name := range d.world.names {
 		cluster.Nodes = append(cluster.Nodes, fallacy.Node{Name: name})
 	}
-	for _, n := range d.trial.Nemeses {
+	for _, n := range d.recording.Nemeses {
 		if n.Name != op.Nemesis {
 			continue
 		}

@@ -71,8 +71,8 @@ func Names() (names []string) {
 // Seeds is how many seeds [Experiment.Search] tries.
 const Seeds = 50
 
-// Trial is one run of an experiment.
-type Trial struct {
+// Recording is one run of an experiment.
+type Recording struct {
 	Seed        uint64
 	History     fallacy.History
 	Workload    *fallacy.Workload
@@ -84,12 +84,15 @@ type Trial struct {
 	Messages    int     // between nodes
 }
 
+// Trial is the former name of [Recording].
+type Trial = Recording
+
 // clearer is how many seeds after the first that shows a mistake may show it with fewer operations.
 const clearer = 10
 
-// Search returns one of the first trials of the broken program that its checkers find invalid: the one with
+// Search returns one of the first recordings of the broken program that its checkers find invalid: the one with
 // the anomaly that the fewest operations prove.
-func (e *Experiment) Search(ctx context.Context) (best Trial, err error) {
+func (e *Experiment) Search(ctx context.Context) (best Recording, err error) {
 	last, fewest := uint64(Seeds), math.MaxInt
 	for seed := uint64(1); seed <= last && fewest > 2; seed++ {
 		t, err := e.Run(ctx, seed, false)
@@ -114,13 +117,13 @@ func (e *Experiment) Search(ctx context.Context) (best Trial, err error) {
 }
 
 // Run runs the mended program, or the broken one. The same seed has the same history.
-func (e *Experiment) Run(ctx context.Context, seed uint64, mended bool) (Trial, error) {
+func (e *Experiment) Run(ctx context.Context, seed uint64, mended bool) (Recording, error) {
 	e = e.withDefaults()
 	program := e.broken
 	if mended {
 		program = e.mended
 	}
-	t := Trial{Seed: seed, Workload: e.workload(), Concurrency: e.workers, Rate: e.rate}
+	t := Recording{Seed: seed, Workload: e.workload(), Concurrency: e.workers, Rate: e.rate}
 	chance := fallacy.NewChance(seed)
 	w := newWorld(e.nodes, e.latency, program, chance.At("world"))
 	defer w.stop()

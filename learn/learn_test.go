@@ -28,11 +28,11 @@ func TestBrokenAreFoundAndMendedAreValid(t *testing.T) {
 			}
 			t.Logf("found with seed %d", broken.Seed)
 			for seed := uint64(1); seed <= seeds; seed++ {
-				trial, err := e.Run(t.Context(), seed, true)
+				recording, err := e.Run(t.Context(), seed, true)
 				if err != nil {
 					t.Fatal(err)
 				}
-				all := checkers.Judge(t.Context(), trial.History, trial.Workload.Checkers, checkers.Options{})
+				all := checkers.Judge(t.Context(), recording.History, recording.Workload.Checkers, checkers.Options{})
 				if v := checkers.Overall(all); v != fallacy.Valid {
 					t.Fatalf("the mended program is %v with seed %d: %+v", v, seed, all)
 				}
@@ -48,18 +48,18 @@ func TestSeedsRepeat(t *testing.T) {
 		for _, mended := range []bool{false, true} {
 			var before fallacy.History
 			for range 3 {
-				trial, err := Find(name).Run(t.Context(), 5, mended)
+				recording, err := Find(name).Run(t.Context(), 5, mended)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if err := trial.History.Validate(); err != nil {
+				if err := recording.History.Validate(); err != nil {
 					t.Errorf("%s, mended %v: %v", name, mended, err)
 				}
-				same := slices.EqualFunc(before, trial.History, func(a, b fallacy.Op) bool { return a.String() == b.String() })
+				same := slices.EqualFunc(before, recording.History, func(a, b fallacy.Op) bool { return a.String() == b.String() })
 				if before != nil && !same {
 					t.Errorf("%s, mended %v: one seed has two histories", name, mended)
 				}
-				before = trial.History
+				before = recording.History
 			}
 		}
 	}
@@ -70,13 +70,13 @@ func TestFaultsTakeEffect(t *testing.T) {
 	t.Parallel()
 	for _, name := range Names() {
 		e := Find(name)
-		trial, err := e.Run(t.Context(), 1, false)
+		recording, err := e.Run(t.Context(), 1, false)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, fault := range e.Faults {
 			damaged, healed := 0, 0
-			for c := range trial.History.Faults() {
+			for c := range recording.History.Faults() {
 				switch {
 				case c.Invoke.Nemesis != fault:
 				case c.Complete == nil || c.Complete.Error != "":

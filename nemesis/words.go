@@ -89,7 +89,10 @@ func taskWords(task string) string {
 }
 
 // String describes the damage: "n1 and n3 cut off from n2, n4 and n5".
-func (d Conditions) String() string {
+func (d Conditions) String() string { return strings.Join(d.Clauses(), "; ") }
+
+// Clauses returns the parts of [Conditions.String]: one for each kind of damage, with the nodes that have it.
+func (d Conditions) Clauses() []string {
 	nodes := make(map[state][]string)
 	for _, name := range slices.Sorted(maps.Keys(d)) {
 		for _, s := range statesOf(d[name]) {
@@ -104,7 +107,7 @@ func (d Conditions) String() string {
 		parts = append(parts, s.part+words.Listing(names)+" "+s.is)
 	}
 	slices.Sort(parts)
-	return strings.Join(append(parts, d.linkWords()...), "; ")
+	return append(parts, d.linkWords()...)
 }
 
 // linkWords describes the damage to links. It groups nodes with the same damage towards the
