@@ -7,10 +7,11 @@ work=$(mktemp -d)
 trap 'rm -rf --one-file-system "$work"' EXIT
 
 # One image has all that come from Debian: their commands differ.
-if ! docker image inspect fallacy-ci-debian > /dev/null 2>&1; then
-	mmdebstrap --quiet --variant=required --include=haproxy,nginx-light,mariadb-server,memcached,rabbitmq-server,zookeeper,default-jre-headless,nodejs \
+packages=haproxy,nginx-light,mariadb-server,memcached,rabbitmq-server,zookeeper,default-jre-headless,nodejs,postgresql,redis-server,python3-psycopg2
+if [ "$(docker image inspect -f '{{.Comment}}' fallacy-ci-debian 2> /dev/null)" != "$packages" ]; then
+	mmdebstrap --quiet --variant=required --include="$packages" \
 		--dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' bookworm "$work/debian"
-	tar -C "$work/debian" -c . | docker import - fallacy-ci-debian
+	tar -C "$work/debian" -c . | docker import -m "$packages" - fallacy-ci-debian
 fi
 
 mkdir -p "$work/musl/lib" "$work/musl/data"

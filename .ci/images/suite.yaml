@@ -6,6 +6,7 @@ parallel: 2
 seed: 1
 defaults: {on: sim, twice: true, time: 5s, quiet-time: 1s, fault-time: 500ms, recovery: 60s}
 tests:
+  - {target: postgres.yaml, faults: [power], time: 8s, quiet-time: 3s, rate: 60}
   - matrix:
       target: [mariadb.yaml, zookeeper.yaml, musl.yaml]
       faults: [[power, partition]]
