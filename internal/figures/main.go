@@ -1,7 +1,8 @@
-// Figures measures hunts on this machine, and writes the rows of the tables in docs/hunting.md.
+// Figures measures runs and hunts on this machine, and writes the rows of the tables in docs/hunting.md and docs/simulated-machine.md.
 //
 //	go run ./internal/figures bugs                  how soon planted bugs are found, and what is left of them
 //	go run ./internal/figures seeds kafka/stream    seeds in a minute of processor time
+//	go run ./internal/figures cost                  simulated runs beside real ones; the machine has to be idle
 //
 // Without names it measures every row of the table. It runs the fallacy that is in PATH.
 package main
@@ -34,8 +35,10 @@ func main() {
 		err = update(page, "| planted bug |", flag.Args()[1:], func(name string) (string, error) { return findBug(ctx, name) })
 	case "seeds":
 		err = update(page, "| system |", flag.Args()[1:], func(name string) (string, error) { return countSeeds(ctx, name, *seeds) })
+	case "cost":
+		err = update("docs/simulated-machine.md", "| run |", flag.Args()[1:], func(name string) (string, error) { return compareCost(ctx, name) })
 	default:
-		err = errors.New("usage: go run ./internal/figures [-seeds N] bugs|seeds [NAME...]")
+		err = errors.New("usage: go run ./internal/figures [-seeds N] bugs|seeds|cost [NAME...]")
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "figures:", err)
