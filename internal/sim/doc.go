@@ -122,6 +122,7 @@
 //
 //	continuation.go continue.go branch.go    a machine that continues with another seed, once or several times
 //	doubles.go threadstate.go copier.go      copies of its programs, and of its own process
+//	unforked.go                              memory that a program keeps from its children
 //	room.go shares.go arrive.go              copies of files and shared memory, and the copy's first steps
 //
 // Packages that know nothing of the machine:

@@ -39,7 +39,7 @@ func (m *Machine) ownFiles(c *room, p *process, pid int, in *injector, twin *thr
 			opened = append(opened, fd)
 		}
 	}
-	return errors.Join(in.err, c.ownMemory(p.pid, in, twin)) // a fork lacks what has MADV_DONTFORK
+	return errors.Join(in.err, c.ownMemory(p.pid, in, twin))
 }
 
 // says writes a path where a call of the copied program finds it.

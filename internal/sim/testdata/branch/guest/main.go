@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -45,6 +46,20 @@ func dial() net.Conn {
 // unnamed has open make a file that never has a name: O_TMPFILE.
 const unnamed = 0x410000
 
+const wipeOnFork = 18
+
+// advised returns memory that is not empty, and that children do not get.
+func advised(how int) []byte {
+	b, err := syscall.Mmap(-1, 0, 4096, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+	if err == nil {
+		b[0], err = 1, syscall.Madvise(b, how)
+	}
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
 // serve appends what it gets to a file, and to one without a name, and answers with how much these have.
 func serve() {
 	l, err := net.Listen("tcp", ":80")
@@ -59,6 +74,7 @@ func serve() {
 	if err != nil {
 		panic(err)
 	}
+	kept, wiped := advised(syscall.MADV_DONTFORK), advised(wipeOnFork)
 	var mu sync.Mutex
 	size := 0
 	for {
@@ -73,7 +89,7 @@ func serve() {
 				size += n
 				_, err := scratch.WriteString(in.Text())
 				info, _ := scratch.Stat() // it is open
-				fmt.Fprintln(c, size, info.Size(), err, len(make([]byte, 100_000)))
+				fmt.Fprintln(c, size, info.Size(), err, len(make([]byte, 100_000)), kept[0], wiped[0])
 				mu.Unlock()
 			}
 		}()
