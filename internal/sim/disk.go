@@ -50,6 +50,7 @@ func (m *Machine) opened(t *thread, path string, fd int, flags uint64) *disk.Fil
 		return nil
 	}
 	opened := &file{kind: kindDisk, host: t.on, disk: f, node: f.Inode(), synced: flags&syscall.O_DSYNC != 0, dataOnly: flags&syscall.O_SYNC == syscall.O_DSYNC, appends: flags&syscall.O_APPEND != 0}
+	opened.direct = flags&syscall.O_DIRECT != 0
 	f.Opened()
 	m.writers[f] = append(m.writers[f], opened)
 	m.put(t.p, fd, opened)
@@ -140,7 +141,7 @@ func (m *Machine) noteWrite(t *thread, c writeCall) int64 {
 		return eio
 	}
 	w := writeOf(t, c, size, *m.clock.now)
-	if w.Off < 0 {
+	if w.Direct = f.direct && !w.Truncated; w.Off < 0 {
 		return einval
 	}
 	if err := f.disk.Prepare(&w); err != nil {

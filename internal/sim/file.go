@@ -74,6 +74,7 @@ type file struct {
 	path     string // if it was opened for writing
 	synced   bool   // its writes are durable when they return, as it was opened so
 	dataOnly bool   // but not when it was changed
+	direct   bool   // its writes go past the kernel's memory: O_DIRECT
 	appends  bool   // whatever place a write names
 
 	// Waiting for it, and what epoll sets say.
@@ -211,7 +212,10 @@ func fcntl(m *Machine, t *thread, a args) {
 	case a[1] == setLockWait || a[1] == setFileLockWait:
 		m.lock(t, syscall.SYS_FCNTL, true, a[0], a[1]-1, a[2])
 	case f == nil || f.real() && a[1] != dupFD && a[1] != dupCloexec:
-		m.pass(t)
+		if m.pass(t) == 0 && f != nil && f.kind == kindDisk && a[1] == setFlags {
+			f.direct = a[2]&syscall.O_DIRECT != 0
+			m.fast.touch(f)
+		}
 	case a[1] == setOwner: // of signals that are never sent, see ioctl
 	case a[1] == getFlags:
 		switch t.ret = syscall.O_RDWR; {

@@ -104,7 +104,7 @@ func (f *file) publishSet(s *fastFile) {
 // publishDisk lets programs write to a watched file where it has only zeros, while no other process may write to it:
 // at its end, and where a server has set aside space for its log.
 func (f *file) publishDisk(s *fastFile) {
-	if f.synced || f.host.writesMayFail() {
+	if f.synced || f.direct || f.host.writesMayFail() {
 		return
 	}
 	size, blank, ok := f.disk.Fillable()

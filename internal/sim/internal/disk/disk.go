@@ -29,6 +29,7 @@ type Disk struct {
 
 	files     map[Inode]*File
 	order     []*File
+	direct    []*File // those of them that have had direct writes
 	entries   []Entry // what became of directories and is in no commit
 	tx        int     // number of the running transaction of the journal
 	runs      bool    // something joined it
@@ -135,6 +136,14 @@ func (d *Disk) commits(tx int, now int64, then func()) (done func()) {
 			d.commit(tx, now)
 		}
 		then()
+		d.flush(now, false)
+	}
+}
+
+// flush notes that the disk has emptied its cache, as it does for every sync and commit that begins at some time.
+func (d *Disk) flush(at int64, committed bool) {
+	for _, f := range d.direct {
+		f.flushed(at, committed)
 	}
 }
 

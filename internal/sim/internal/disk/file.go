@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"slices"
 	"syscall"
 )
 
@@ -44,6 +45,7 @@ type Write struct {
 	Off, N    int64
 	Size      int64 // of the file before
 	Truncated bool  // the file was cut off at Off, or made longer
+	Direct    bool  // it has gone past the kernel's memory to the disk's own, as with O_DIRECT
 
 	seq    int
 	old    []byte // what it replaced
@@ -233,6 +235,9 @@ func (f *File) note(w Write) {
 	} else {
 		f.blank = max(f.blank, w.Off+w.N)
 	}
+	if w.Direct && !slices.Contains(f.disk.direct, f) {
+		f.disk.direct = append(f.disk.direct, f)
+	}
 	f.seq++
 	w.seq = f.seq
 	if w.Truncated && w.Off == 0 && w.Size > 0 {
@@ -260,6 +265,23 @@ func (f *File) durable(seq int) {
 	f.keep(f.upTo(seq))
 	f.remember(0, fileEnd)
 	f.rest()
+}
+
+// flushed makes direct writes durable that were made before the disk was told to empty its cache. One that takes new blocks
+// needs a commit as well.
+func (f *File) flushed(at int64, committed bool) {
+	seq := 0
+	for _, w := range f.writes {
+		if w.At >= at || w.grows && !committed {
+			break
+		}
+		if w.Direct && !w.failed {
+			seq = w.seq
+		}
+	}
+	if seq > 0 {
+		f.durable(seq)
+	}
 }
 
 // upTo returns how many of the writes up to seq are not durable.

@@ -150,6 +150,7 @@ func (d *Disk) commitTo(n int, at int64) {
 		}
 	}
 	d.saved = later
+	d.flush(at, true)
 }
 
 // changedIn returns the transaction that a sync of a file has to commit; -1: none.

@@ -89,3 +89,43 @@ func TestMappedFileWithHolesTakesLittleMemory(t *testing.T) {
 	}
 	h.clear()
 }
+
+// MariaDB may write a page directly while it syncs the file, and then take the page for synced. On a real disk the next sync of
+// its log makes up for that.
+func TestDirectWritesAreDurableWithTheDisksCache(t *testing.T) {
+	dir := t.TempDir()
+	for name, c := range map[string]struct {
+		at     int64
+		direct bool
+		then   func(h *host)
+		kept   bool
+	}{
+		"nothing follows":               {0, true, func(*host) {}, false},
+		"another file is synced":        {0, true, func(h *host) { h.write("log", 0, 9); h.sync("log", true) }, true},
+		"the same for a usual write":    {0, false, func(h *host) { h.write("log", 0, 9); h.sync("log", true) }, false},
+		"the same for a new block":      {page, true, func(h *host) { h.write("log", 0, 9); h.sync("log", true) }, false},
+		"the journal has the new block": {page, true, func(h *host) { h.wait(2 * commitEvery) }, true},
+	} {
+		lost := false
+		for seed := range uint64(20) {
+			h := newHost(t, dir, seed)
+			h.write("db", 0, page)
+			h.write("log", 0, page)
+			h.disk.SyncAll()
+			f := h.open("db", 0)
+			w := Write{At: h.now, Off: c.at, N: page, Size: page, Direct: c.direct}
+			h.must(f.Prepare(&w))
+			_, err := f.WriteAt([]byte(strings.Repeat("~", page)), w.Off)
+			h.must(err)
+			f.Done(w)
+			c.then(h)
+			_, err = h.disk.Cut(h.now, h.chance)
+			h.must(err)
+			lost = lost || strings.Count(h.left()["db"], "~") < page
+			h.clear()
+		}
+		if lost == c.kept {
+			t.Errorf("%s: lost is %v", name, lost)
+		}
+	}
+}
