@@ -162,9 +162,18 @@ func (d *Dir) Work() string { return filepath.Join(d.Path, workDir) }
 // Found is where the nth find is kept.
 func (d *Dir) Found(n int) string { return filepath.Join(d.Path, foundDir, strconv.Itoa(n)) }
 
-// Trouble is where the run of a seed is kept that ended without a verdict.
-func (d *Dir) Trouble(seed uint64) string {
-	return filepath.Join(d.Path, troubleDir, strconv.FormatUint(seed, 10))
+// KeepTrouble moves the directory of a run that ended without a verdict to one with the name of its seed, which it returns.
+// Further runs of the seed, as of a control or of shrinking, get the names SEED-2, SEED-3 and so on.
+func (d *Dir) KeepTrouble(seed uint64, run string) (string, error) {
+	first := filepath.Join(d.Path, troubleDir, strconv.FormatUint(seed, 10))
+	if err := os.MkdirAll(filepath.Dir(first), 0o755); err != nil {
+		return "", err
+	}
+	for to, n := first, 2; ; to, n = fmt.Sprintf("%s-%d", first, n), n+1 {
+		if err := os.Rename(run, to); !errors.Is(err, fs.ErrExist) {
+			return to, err
+		}
+	}
 }
 
 // Note adds a seed.
