@@ -58,7 +58,7 @@ func (w *why) decisiveFault(ctx context.Context) (parts []jumps.Part, says strin
 		return nil, "", w.lacks(2 * whyAgreeLeast)
 	}
 	before, after := jumps.SplitAt(w.samples, moments[k], w.shown)
-	if parts = []jumps.Part{before, after}; highest(parts) == 0 {
+	if parts = []jumps.Part{before, after}; len(risesOf(parts)) == 0 {
 		return nil, "", nil
 	}
 	return parts, fmt.Sprintf("These faults bring it out. Without further ones %s until %s, and from %s on %d of %d: %s.",

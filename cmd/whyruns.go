@@ -35,6 +35,9 @@ type why struct {
 	injections []nemesis.Event // before it showed
 	begun      time.Duration   // the history, on the machine's clock
 
+	choices []choice   // of chance in the record that may matter, in order
+	axis    jumps.Axis // until it showed
+
 	temp    string
 	workers workers
 	cores   int
@@ -76,6 +79,7 @@ func (c Catalogue) openWhy(path string) (*why, error) {
 		return nil, err
 	}
 	w.injections = slices.DeleteFunc(plan.Events, func(e nemesis.Event) bool { return e.F != "inject" })
+	w.axis = jumps.NewAxis(w.shown, nil)
 	w.temp, err = os.MkdirTemp("", "fallacy-why-")
 	return w, err
 }
@@ -139,15 +143,18 @@ func (w *why) search(ctx context.Context) ([]jumps.Part, error) {
 	limit := w.budget
 	if len(w.injections) > 0 {
 		if always, err := w.alwaysFails(ctx); always || err != nil {
-			return jumps.Parts(w.samples, w.shown), err
+			return w.axis.Parts(w.samples), err
 		}
 		limit -= limit / 3
 	}
 	if err := w.survey(ctx, limit); err != nil {
 		return nil, err
 	}
+	if err := w.listChoices(ctx); err != nil {
+		return nil, err
+	}
 	curve, err := w.refine(ctx, limit)
-	if err != nil || highest(curve) == 0 {
+	if err != nil || len(w.causes(curve)) == 0 {
 		return curve, err
 	}
 	return w.refine(ctx, w.budget)
@@ -205,8 +212,8 @@ func (w *why) report() {
 
 // refine continues the search until the places of all jumps are known, or the limit of processor time is reached.
 func (w *why) refine(ctx context.Context, limit time.Duration) ([]jumps.Part, error) {
-	for w.affords(w.cores+1, limit) { // one run finds what happened at the jump
-		next := jumps.Next(w.samples, w.shown, w.cores, whyFine)
+	for w.affords(w.cores, limit) {
+		next := w.axis.Next(w.samples, w.cores, whyFine)
 		if len(next) == 0 {
 			break
 		}
@@ -215,7 +222,7 @@ func (w *why) refine(ctx context.Context, limit time.Duration) ([]jumps.Part, er
 		}
 		w.report()
 	}
-	return jumps.Parts(w.samples, w.shown), nil
+	return w.axis.Parts(w.samples), nil
 }
 
 // try has the run go on otherwise from each of some moments on.

@@ -1,73 +1,131 @@
 package cmd
 
 import (
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/internal/jumps"
 	"github.com/fallacy-dev/fallacy/internal/report"
-	"github.com/fallacy-dev/fallacy/internal/sim"
 )
 
 const (
 	whyAlways = 0.85                 // share of failures from which on the faults alone decide
 	whyJump   = 0.4                  // by how much the share has to rise for a moment to be named
-	whyLate   = 2 * time.Millisecond // so shortly before it shows, a jump is the operation that shows it
+	whyNarrow = 2 * time.Millisecond // in a longer time too much happens to name any of it
+	whySure   = 0.8                  // the probability that a jump is where it seems to be, without which no cause is named
 )
 
-// highest returns the highest rise; 0: there is none that can be named.
-func highest(parts []jumps.Part) (k int) {
-	most := whyJump
+// rise is a jump of the share of failures that is high enough to be named.
+type rise struct{ before, after jumps.Part }
+
+func risesOf(parts []jumps.Part) (all []rise) {
 	for i := 1; i < len(parts); i++ {
-		if rise := parts[i].Share() - parts[i-1].Share(); rise > most {
-			k, most = i, rise
+		after := parts[i].Share()
+		if parts[i].Of == 0 { // the end, where it has failed
+			after = 1
+		}
+		if after-parts[i-1].Share() > whyJump {
+			all = append(all, rise{parts[i-1], parts[i]})
 		}
 	}
-	return k
+	return all
+}
+
+// causes returns the rises that are more than the operation which shows the failure.
+func (w *why) causes(parts []jumps.Part) []rise { return slices.DeleteFunc(risesOf(parts), w.shows) }
+
+// shows reports whether a rise is the operation that shows the failure: its call, or its course if nothing held it up.
+func (w *why) shows(r rise) bool {
+	if w.shown-r.before.To < whyNarrow {
+		return true
+	}
+	call := w.showing()
+	return call != nil && r.before.To >= call.Time-whyFine && (r.after.From <= call.Time+whyFine ||
+		w.shown-r.before.To < whyGrace && !slices.ContainsFunc(w.decided(r.before.To, r.after.From), choice.slow))
+}
+
+// showing returns the invocation of the call with which the history began to fail; nil: it was none.
+func (w *why) showing() *fallacy.Op {
+	for c := range w.history.Calls() {
+		if c.Complete != nil && c.Complete.Time == w.shown {
+			return c.Invoke
+		}
+	}
+	return nil
 }
 
 // says puts the curve into words, with what happened where it jumps.
-func (w *why) says(ctx context.Context, parts []jumps.Part) (string, error) {
-	k := highest(parts)
+func (w *why) says(parts []jumps.Part) string {
+	rises, causes := risesOf(parts), w.causes(parts)
 	switch {
-	case len(parts) > 0 && parts[0].Share() > whyAlways:
-		return fmt.Sprintf("%s from the first operation on: no single moment decided it.", share(parts[0], "failed")), nil
-	case k == 0:
-		return "The chance of this failure rose bit by bit: no single moment decided it.", nil
+	case len(causes) > 0:
+	case len(rises) > 0:
+		return fmt.Sprintf("Nothing led up to it: it shows with the operation that meets it. %s.", capital(share(rises[0].before, "did so at other moments")))
+	case parts[0].Share() > whyAlways:
+		return fmt.Sprintf("%s from the first operation on: no single moment decided it.", capital(share(parts[0], "failed")))
+	default:
+		return fmt.Sprintf("No single moment was found that decided it: until %s %s, and no jump after that is high.",
+			instant(parts[0].To), share(parts[0], "failed"))
 	}
-	before, after := parts[k-1], parts[k]
-	nothing := fmt.Sprintf("Nothing led up to it: it shows with the operation that meets it. %s.", share(before, "did so at other moments"))
-	if w.shown-after.From < whyLate {
-		return nothing, nil
+	var all []string
+	for _, r := range causes {
+		all = append(all, w.tells(r)...)
 	}
-	text := fmt.Sprintf("Until %s %s, from %s on %d of %d.", instant(before.To), share(before, "failed"), instant(after.From), after.Failed, after.Of)
-	var what string
-	if after.From-before.To < whyLate { // else too much happened there
-		var err error
-		if what, err = w.happened(ctx, before.To, after.From); err != nil {
-			return "", err
+	if node := report.NextLeader(w.run, w.history, w.dir.Collected(), causes[0].before.To, w.shown); node != "" {
+		all = append(all, "Then "+node+" became the leader.")
+	}
+	if last := causes[len(causes)-1].after; last.Of > 0 {
+		all = append(all, fmt.Sprintf("It showed %s later.", lasting(w.shown-last.From)))
+	}
+	return strings.Join(all, " ")
+}
+
+// tells returns the sentences about a rise. They name as its cause only what runs from before it decide anew, and those
+// from after it keep.
+func (w *why) tells(r rise) []string {
+	from, to := r.before.To, r.after.From
+	counts := fmt.Sprintf("Until %s %s, from %s on %d of %d.", instant(from), share(r.before, "failed"), instant(to), r.after.Failed, r.after.Of)
+	if r.after.Of == 0 {
+		counts = fmt.Sprintf("Until %s %s, and it showed at %s.", instant(from), share(r.before, "failed"), instant(to))
+	}
+	if to-from > whyNarrow || w.axis.Sure(w.samples, r.before, r.after, whyFine) < whySure {
+		return []string{counts, fmt.Sprintf("What decided it takes longer to find out: --for %v.", 2*w.budget)}
+	}
+	all := []string{counts}
+	decided := w.decided(from, to)
+	if len(decided) > 0 {
+		all = append(all, "In between "+w.choicesInWords(decided)+".")
+	} else {
+		all = append(all, "In between nothing was slow, and no operation began.")
+	}
+	if slices.ContainsFunc(decided, choice.slow) {
+		return all
+	}
+	if c, ok := w.underWay(from); ok {
+		all = append(all, fmt.Sprintf("That was while %v, from %s on.", c, instant(c.At)))
+	}
+	if node, text := report.FirstLogged(w.run, w.history, w.dir.Collected(), from-whyNarrow/10, to+whyNarrow); text != "" {
+		all = append(all, fmt.Sprintf("At that time %s logged %q.", node, text))
+	}
+	return all
+}
+
+// choicesInWords names the first two of some choices, and for an operation the failing one that it overlaps with.
+func (w *why) choicesInWords(all []choice) string {
+	var words []string
+	for _, c := range all {
+		text := c.String()
+		if open := w.showing(); c.op != nil && open != nil && open.Index < c.op.Index && open.Time < c.op.Time {
+			text += fmt.Sprintf(" during process %d's %s", open.Process, callInWords(open))
 		}
-		if what == "" && w.showsByCallAt(after.From) {
-			return nothing, nil
-		}
-		if op := w.begunBetween(before.To, after.From); what == "" && op != nil {
-			what = fmt.Sprintf("process %d called %s (op %d)", op.Process, op.F, op.Index)
+		if len(words) < 2 && !slices.Contains(words, text) {
+			words = append(words, text)
 		}
 	}
-	if what != "" {
-		text += " In between " + what + "."
-	}
-	if node := report.NextLeader(w.run, w.history, w.dir.Collected(), before.To, w.shown); node != "" {
-		text += " Then " + node + " became the leader."
-	}
-	return text + fmt.Sprintf(" It showed %s later.", lasting(w.shown-after.From)), nil
+	return strings.Join(words, ", and ")
 }
 
 func share(p jumps.Part, did string) string {
@@ -80,6 +138,8 @@ func share(p jumps.Part, did string) string {
 	return fmt.Sprintf("%d of %d runs %s", p.Failed, p.Of, did)
 }
 
+func capital(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+
 func instant(t time.Duration) string { return fmt.Sprintf("%.4f s", t.Seconds()) }
 
 func lasting(t time.Duration) string {
@@ -87,67 +147,4 @@ func lasting(t time.Duration) string {
 		return fmt.Sprintf("%.3g ms", float64(t)/float64(time.Millisecond))
 	}
 	return fmt.Sprintf("%.2g s", t.Seconds())
-}
-
-// long is from which length on a message or a wait may explain something, and soon how shortly after a jump it begins.
-const long, soon = time.Millisecond, 200 * time.Microsecond
-
-// happened says what was decided between two moments of the run: what took longest of all that began there.
-func (w *why) happened(ctx context.Context, from, to time.Duration) (string, error) {
-	room := filepath.Join(w.temp, "again")
-	t := *w.prepared
-	t.Runs = room
-	var longest time.Duration
-	var text string
-	note := func(at, took time.Duration, what string) {
-		if at -= w.begun; at >= from-whyFine && at <= to+soon && took >= long && took > longest {
-			longest, text = took, what
-		}
-	}
-	t.waited = func(s sim.Wait) {
-		note(s.At, s.Took, fmt.Sprintf("a thread of %s waited %s for %s", s.Host, lasting(s.Took), s.For))
-	}
-	if until := w.until(); until > 0 {
-		t.reseed.Until = w.begun + until
-	}
-	dir, _, err := t.record(ctx, nil, room, time.Now())
-	if err != nil {
-		return "", err
-	}
-	messages, err := dir.Messages()
-	if err != nil {
-		return "", err
-	}
-	defer messages.Close()
-	for in := json.NewDecoder(messages); ; {
-		var m sim.Message
-		if err := in.Decode(&m); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			break
-		} else if err != nil {
-			return "", err
-		}
-		note(m.At, m.Took, fmt.Sprintf("a message from %s to %s took %s", m.From, m.To, lasting(m.Took)))
-	}
-	return text, nil
-}
-
-// begunBetween returns the operation that clients began between two moments; nil: none.
-func (w *why) begunBetween(from, to time.Duration) *fallacy.Op {
-	i := slices.IndexFunc(w.history, func(op fallacy.Op) bool {
-		return op.IsClient() && op.Type == fallacy.Invoke && op.Time >= from-whyFine && op.Time <= to+whyLate
-	})
-	if i < 0 {
-		return nil
-	}
-	return &w.history[i]
-}
-
-// showsByCallAt reports whether the call with which the history began to fail was under way at a time, and ended soon after.
-func (w *why) showsByCallAt(at time.Duration) bool {
-	for c := range w.history.Calls() {
-		if c.Complete != nil && c.Complete.Time == w.shown && c.Invoke.Time <= at+whyLate {
-			return w.shown-at < whyGrace
-		}
-	}
-	return false
 }

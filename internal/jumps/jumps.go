@@ -3,7 +3,7 @@
 // fall as well as rise. So a binary search would be misled.
 //
 // The samples are split into parts with one share each: those that are most likely in view of all samples, where each
-// jump has to pay for being one, and for lying just where it does. Further samples go where a jump is not known exactly.
+// jump has to pay for being one, and for lying just where it does: see [Axis]. Further samples go where a jump is not known exactly.
 package jumps
 
 import (
@@ -83,28 +83,23 @@ func gammasOf(n int) (g [2]float64) {
 	return g
 }
 
-// gap is the logarithm of the probability that a jump lies between a point and the next, and not elsewhere.
-func gap(points []point, i int) float64 {
-	return math.Log(max(1, float64(points[i+1].at-points[i].at)) / max(1, float64(points[len(points)-1].at-points[0].at)))
-}
-
 // reluctance is the logarithm of the odds for one more jump.
 const reluctance = -2.5
 
-// Parts splits samples into the parts that are most likely. The last of them ends at end, where the failure was seen,
-// and counts no sample there.
-func Parts(samples []Sample, end time.Duration) []Part {
+// Parts splits samples into the parts that are most likely. The last of them ends where the axis does, and counts no
+// sample there.
+func (x Axis) Parts(samples []Sample) []Part {
 	if len(samples) == 0 {
 		return nil
 	}
-	parts := split(pointsOf(samples, end))
+	parts := x.split(pointsOf(samples, x.end))
 	last := &parts[len(parts)-1]
 	last.Failed, last.Of = last.Failed-certain, last.Of-certain
 	return parts
 }
 
-func split(points []point) (parts []Part) {
-	n := len(points)
+func (x Axis) split(points []point) (parts []Part) {
+	n, gaps := len(points), x.gaps(points)
 	failed, of := make([]int, n+1), make([]int, n+1)
 	for i, p := range points {
 		failed[i+1], of[i+1] = failed[i]+p.failed, of[i]+p.of
@@ -115,7 +110,7 @@ func split(points []point) (parts []Part) {
 		for i := range to {
 			odds := best[i] + evidence(failed[to]-failed[i], of[to]-of[i])
 			if i > 0 {
-				odds += reluctance + gap(points, i-1)
+				odds += reluctance + gaps[i-1]
 			}
 			if odds > best[to] {
 				best[to], from[to] = odds, i
@@ -133,14 +128,16 @@ func split(points []point) (parts []Part) {
 const (
 	steep  = 0.2 // by how much the share has to change for a jump to be worth a search
 	mixed  = 0.15
-	enough = 80 // samples that show whether a part hides a jump
+	doubt  = 0.01 // the probability that a jump is before the place that was found for it, and that it is behind
+	atEdge = 8    // samples on either side of a jump
+	enough = 80   // samples that show whether a part hides a jump
 )
 
-// Next returns moments for n further samples; none if all jumps are known to within fine.
-func Next(samples []Sample, end time.Duration, n int, fine time.Duration) []time.Duration {
-	points := pointsOf(samples, end)
-	parts := split(points)
-	if at := aroundJump(points, parts, n, fine); at != nil {
+// Next returns moments for up to n further samples; none if all jumps are known to within fine.
+func (x Axis) Next(samples []Sample, n int, fine time.Duration) []time.Duration {
+	points := pointsOf(samples, x.end)
+	parts := x.split(points)
+	if at := x.aroundJump(points, parts, n, fine); at != nil {
 		return at
 	}
 	for _, p := range parts { // where some fail and some do not, there may be a jump
@@ -158,51 +155,91 @@ func Next(samples []Sample, end time.Duration, n int, fine time.Duration) []time
 }
 
 // aroundJump returns moments around the highest jump whose place is not known well enough.
-func aroundJump(points []point, parts []Part, n int, fine time.Duration) (at []time.Duration) {
+func (x Axis) aroundJump(points []point, parts []Part, n int, fine time.Duration) (at []time.Duration) {
 	highest := steep
 	for k := range len(parts) - 1 {
 		rise := math.Abs(parts[k+1].Share() - parts[k].Share())
 		if rise < highest {
 			continue
 		}
-		quantile := place(points[parts[k].first : parts[k+1].last+1])
-		if quantile(0.95)-quantile(0.05) <= fine {
+		p := x.place(points[parts[k].first : parts[k+1].last+1])
+		if p.quantile(1-doubt)-p.quantile(doubt) <= fine {
+			if edges := edges(points, parts[k], parts[k+1], n, fine); edges != nil {
+				highest, at = rise, edges
+			}
 			continue
 		}
 		highest, at = rise, nil
 		for i := range n {
-			at = append(at, quantile(float64(i+1)/float64(n+1)))
+			at = append(at, p.quantile(float64(i+1)/float64(n+1)))
 		}
 	}
 	return at
 }
 
-// place returns the quantiles of where the one jump among some points is.
-func place(points []point) func(q float64) time.Duration {
+// edges returns up to n moments just before and just after a jump, as long as it has few samples there. Those from farther
+// away do not show that the share changes by this jump, and not by another one beside it.
+func edges(points []point, before, after Part, n int, fine time.Duration) (at []time.Duration) {
+	for _, edge := range []struct{ at, from, to time.Duration }{{before.To, before.To - fine, before.To}, {after.From, after.From, after.From + fine}} {
+		lacking := atEdge
+		for _, p := range points {
+			if p.at >= edge.from && p.at <= edge.to {
+				lacking -= p.of
+			}
+		}
+		for ; lacking > 0 && len(at) < n; lacking-- {
+			at = append(at, edge.at)
+		}
+	}
+	return at
+}
+
+// Sure returns the probability that the jump between two neighbouring parts of the samples lies between them, give or take fine.
+func (x Axis) Sure(samples []Sample, before, after Part, fine time.Duration) (sum float64) {
+	p := x.place(pointsOf(samples, x.end)[before.first : after.last+1])
+	for i, odds := range p.odds {
+		if p.points[i].at >= before.To-fine && p.points[i+1].at <= after.From+fine {
+			sum += odds
+		}
+	}
+	return sum
+}
+
+// place says where the one jump among some points is.
+type place struct {
+	Axis
+	points []point
+	odds   []float64 // the probability that it is between a point and the next
+}
+
+func (x Axis) place(points []point) place {
 	var all, before point
 	for _, p := range points {
 		all.failed, all.of = all.failed+p.failed, all.of+p.of
 	}
-	odds, top := make([]float64, len(points)-1), math.Inf(-1)
+	odds := x.gaps(points)
 	for i := range odds {
 		before.failed, before.of = before.failed+points[i].failed, before.of+points[i].of
-		odds[i] = evidence(before.failed, before.of) + evidence(all.failed-before.failed, all.of-before.of) + gap(points, i)
-		top = max(top, odds[i])
+		odds[i] += evidence(before.failed, before.of) + evidence(all.failed-before.failed, all.of-before.of)
 	}
-	sum := 0.0
+	top, sum := slices.Max(odds), 0.0
 	for i := range odds {
 		odds[i] = math.Exp(odds[i] - top)
 		sum += odds[i]
 	}
-	return func(q float64) time.Duration {
-		q *= sum
-		for i, o := range odds {
-			if q <= o {
-				from, to := points[i].at, points[i+1].at
-				return from + time.Duration(q/o*float64(to-from))
-			}
-			q -= o
-		}
-		return points[len(points)-1].at
+	for i := range odds {
+		odds[i] /= sum
 	}
+	return place{x, points, odds}
+}
+
+// quantile returns the moment before which the jump lies with the probability q.
+func (p place) quantile(q float64) time.Duration {
+	for i, odds := range p.odds {
+		if q <= odds {
+			return p.within(p.points[i].at, p.points[i+1].at, q/odds)
+		}
+		q -= odds
+	}
+	return p.points[len(p.points)-1].at
 }

@@ -47,11 +47,25 @@ func inevitableOf(w *results.Why) *inevitable {
 
 // NextLeader returns the first node that began to lead between two times of a run, as its log says; "" if none did.
 func NextLeader(run results.Run, h fallacy.History, logFiles fs.FS, from, to time.Duration) (node string) {
-	files := (&logs{epoch: run.Epoch, episodes: EpisodesOf(h, to), end: to, leaders: leaderLinesOf(run.Leaders)}).read(logFiles)
-	for _, l := range leadsOf(files) {
+	for _, l := range leadsOf(logsUntil(run, h, logFiles, to)) {
 		if l.from >= from && l.from < to {
 			node, to = l.node, l.from
 		}
 	}
 	return node
+}
+
+// FirstLogged returns the first line that a node logged between two times of a run, without its time; "" if there is none.
+func FirstLogged(run results.Run, h fallacy.History, logFiles fs.FS, from, to time.Duration) (node, text string) {
+	files := logsUntil(run, h, logFiles, to)
+	for _, p := range inOrder(files) {
+		if p.line.at >= from && p.line.at < to {
+			return files[p.file].Node, clip(ownTime().ReplaceAllString(p.line.text, ""), quotedText)
+		}
+	}
+	return "", ""
+}
+
+func logsUntil(run results.Run, h fallacy.History, logFiles fs.FS, end time.Duration) []*logFile {
+	return (&logs{epoch: run.Epoch, episodes: EpisodesOf(h, end), end: end, leaders: leaderLinesOf(run.Leaders)}).read(logFiles)
 }

@@ -24,12 +24,24 @@ type Reseed struct {
 	Seed uint64        // 0: nothing changes
 }
 
-// Wait is a time for which a thread had to wait as chance had it, where that was long.
-type Wait struct {
+// Draw is a choice that chance has made, other than of the order of threads.
+type Draw struct {
+	Of       Drawn
+	Turn     time.Duration // virtual time: a [Reseed] until then changes it, and a later one does not
 	At, Took time.Duration // virtual time
-	Host     string
-	For      string // "the disk" or "a processor"
+	Usual    time.Duration // that it takes on average, without faults and rare delays
+	Host, To string        // To: of a message
 }
+
+// Drawn is what a [Draw] decides.
+type Drawn int
+
+const (
+	DrawnSync    Drawn = iota // how long a sync takes
+	DrawnWait                 // how long a thread waits for a processor
+	DrawnMessage              // how long a message takes
+	DrawnBytes                // random bytes that a program has asked for
+)
 
 // Branch has a machine go on several times from one moment: when a program asks with [guest.Continue], or at times.
 // [Machine.Run] then returns in each copy of this process and in the original, as fork does; [Result.Copy] says which

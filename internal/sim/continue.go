@@ -24,6 +24,8 @@ type onward struct {
 
 	checkpoint bool // a program is about to ask for step
 	step       int
+
+	turn time.Duration // the latest virtual time at which a [Reseed] could take effect
 }
 
 // askedToContinue has a program wait for the continuation.
@@ -110,9 +112,10 @@ func (m *Machine) reseed(seed uint64) {
 	*m.races = *rand.New(rand.NewPCG(seed, 3))
 }
 
-// waits tells who wants to know that a thread has to wait for long.
-func (m *Machine) waits(t *thread, what string, took int64) {
-	if m.opts.Waited != nil && took >= int64(time.Millisecond) {
-		m.opts.Waited(Wait{time.Duration(*m.clock.now - begin), time.Duration(took), t.on.Name, what})
+// drew tells who wants to know of a choice of chance on a host.
+func (m *Machine) drew(h *host, d Draw) {
+	if m.opts.Drew != nil {
+		d.Host, d.Turn, d.At = h.Name, m.onward.turn, time.Duration(*m.clock.now-begin)
+		m.opts.Drew(d)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/fallacy-dev/fallacy/internal/sim/internal/disk"
 )
@@ -49,7 +50,9 @@ func (m *Machine) syncFails(h *host, f *disk.File) int64 {
 // syncing draws how long a sync takes. What a fault adds has no tail: it would outlast the fault by
 // half a minute.
 func (m *Machine) syncing(h *host) int64 {
-	return m.long(int64(m.opts.Timing.Sync)) + m.even(int64(h.faults.Slow))
+	took := m.long(int64(m.opts.Timing.Sync)) + m.even(int64(h.faults.Slow))
+	m.drew(h, Draw{Of: DrawnSync, Took: time.Duration(took), Usual: m.opts.Timing.Sync})
+	return took
 }
 
 // hasRoom reports whether a call can write to a file though the disk is full. It can always be cut off.

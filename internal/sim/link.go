@@ -50,6 +50,7 @@ func (m *Machine) travel(from, to *host, bytes int, draw func(int64) int64) int6
 		l.free = max(l.free, now) + int64(bytes+overhead)*1e9/int64(l.Rate)
 		took += l.free - now
 	}
+	m.drew(from, Draw{Of: DrawnMessage, Took: time.Duration(took), Usual: time.Duration(l.way), To: to.Name})
 	return took
 }
 

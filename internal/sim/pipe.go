@@ -41,7 +41,8 @@ func socketpair(m *Machine, t *thread, a args) {
 }
 
 // random fills a buffer with what programs take for chance.
-func (m *Machine) random(n uint64) []byte {
+func (m *Machine) random(t *thread, n uint64) []byte {
+	m.drew(t.on, Draw{Of: DrawnBytes})
 	b := make([]byte, min(n, 1<<20))
 	for i := range b {
 		b[i] = byte(m.secret.Uint32())
@@ -50,7 +51,7 @@ func (m *Machine) random(n uint64) []byte {
 }
 
 func getrandom(m *Machine, t *thread, a args) {
-	b := m.random(a[1])
+	b := m.random(t, a[1])
 	t.write(a[0], b)
 	t.ret = int64(len(b))
 }
@@ -81,7 +82,7 @@ func (m *Machine) receive(t *thread, f *file, into []span, flags uint64) {
 			}
 			return m.countDown(t, f, into[0].at)
 		case kindRandom:
-			b := m.random(into[0].size)
+			b := m.random(t, into[0].size)
 			t.write(into[0].at, b)
 			return int64(len(b)), true
 		case kindNotice:

@@ -88,6 +88,7 @@ func (m *Machine) raced(t *thread, regs *syscall.PtraceRegs) bool {
 	if m.races.IntN(racesTurn) == 0 {
 		m.preempt = true
 		t.until = *m.clock.now + m.races.Int64N(int64(m.opts.Races.Hold)+1)
+		m.drew(t.on, Draw{Of: DrawnWait, Took: time.Duration(t.until - *m.clock.now), Usual: m.opts.Timing.Wake})
 	}
 	return true
 }

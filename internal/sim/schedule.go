@@ -148,7 +148,8 @@ func (m *Machine) happen() {
 		heap.Pop(&m.agenda).(due).do()
 	}
 	m.record.mark(*m.clock.now - begin)
-	if r := &m.opts.Reseed; r.Seed != 0 && *m.clock.now-begin >= int64(r.At) {
+	m.onward.turn = time.Duration(*m.clock.now - begin)
+	if r := &m.opts.Reseed; r.Seed != 0 && m.onward.turn >= r.At {
 		m.reseed(r.Seed)
 		r.Seed = 0
 	}
@@ -198,7 +199,7 @@ func (m *Machine) ready(all []*thread) (_ []*thread, next int64) {
 		if t.woken { // it has to wait for a processor
 			t.woken = false
 			t.until = now + m.long(int64(m.opts.Timing.Wake))
-			m.waits(t, "a processor", t.until-now)
+			m.drew(t.on, Draw{Of: DrawnWait, Took: time.Duration(t.until - now), Usual: m.opts.Timing.Wake})
 		}
 		if t.until > now {
 			soon(t.until)

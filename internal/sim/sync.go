@@ -27,7 +27,6 @@ func (m *Machine) sync(t *thread, f *disk.File, file inode, dataOnly bool, ret i
 		t.ret = e
 		return
 	}
-	m.waits(t, "the disk", took)
 	m.await(t, *m.clock.now+took, ret, never)
 	t.steady = t.blocked
 }
