@@ -42,7 +42,7 @@ node:
     java.options: |
       # Small, for three nodes on one machine.
       -Xms160m -Xmx160m -Xss256k -XX:+UseSerialGC -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1
-      -XX:+ExitOnOutOfMemoryError
+      -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Dcassandra.config=file:cassandra.yaml -Dcassandra.storagedir=. -Dcassandra-foreground=yes -Dlogback.configurationFile=logback.xml
       -Dcassandra.ring_delay_ms=2000 -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=2000
       # What Cassandra asks of Java 17 (conf/jvm17-server.options).

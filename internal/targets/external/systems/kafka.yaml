@@ -55,9 +55,14 @@ node:
   files:
     start.sh: |
       home=${KAFKA_HOME:-/opt/kafka}
+      log=org.apache.logging.log4j
+      # Most of a run is starting: that is quicker without verifying bytecode, and with the simple logger of log4j.
       java() {
         exec java -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxDirectMemorySize=32m \
-          -Djdk.net.hosts.file="$PWD/hosts" -Dlog4j2.configurationFile="$PWD/log4j2.properties" -cp "$home/libs/*" "$@"
+          -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
+          -Dlog4j2.loggerContextFactory=$log.simple.SimpleLoggerContextFactory -D$log.simplelog.level=INFO \
+          -D$log.simplelog.showdatetime=true -D$log.simplelog.dateTimeFormat=HH:mm:ss.SSS \
+          -Djdk.net.hosts.file="$PWD/hosts" -cp "$home/libs/*" "$@"
       }
       if [ "$1" = format ]; then
         java kafka.tools.StorageTool format --ignore-formatted --cluster-id fallacyfallacyfallacyA --config server.properties >&2
@@ -74,13 +79,6 @@ node:
       {{range .Nodes}}127.77.{{$.Index}}.{{.Index}}:{{port .Public.peer}}={{.At.peer}}
       127.77.{{$.Index}}.{{.Index}}:{{port .Public.controller}}={{.At.controller}}
       {{end}}
-    log4j2.properties: |
-      appender.out.type = Console
-      appender.out.name = out
-      appender.out.layout.type = PatternLayout
-      appender.out.layout.pattern = %d{HH:mm:ss.SSS} %p %m (%c{1})%n
-      rootLogger.level = info
-      rootLogger.appenderRef.out.ref = out
     server.properties: |
       process.roles=broker,controller
       node.id={{.Index}}
@@ -93,6 +91,8 @@ node:
       log.dirs={{.Dir}}/data
       auto.create.topics.enable=false
       log.retention.ms=-1
+      log.index.size.max.bytes=131072
+      metric.reporters=
       {{if eq .Variant "synced"}}log.flush.interval.messages=1{{end}}
       share.coordinator.state.topic.replication.factor={{if lt (len .Nodes) 3}}1{{else}}3{{end}}
       share.coordinator.state.topic.min.isr={{if lt (len .Nodes) 3}}1{{else}}2{{end}}

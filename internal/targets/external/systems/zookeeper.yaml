@@ -66,6 +66,7 @@ node:
         jars="${ZOOKEEPER_HOME:-${script%/bin/*}}/lib/*"
       fi
       exec java -Xmx96m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback.xml \
+        -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
         -Dorg.slf4j.simpleLogger.showDateTime=true -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS \
         -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg
     logback.xml: |
