@@ -28,6 +28,9 @@ func (f Find) Issue(name, again string, words Words) string {
 	} else {
 		b.WriteString("\nIt does so every time, in a simulated machine.")
 	}
+	if f.Setup.Start != 0 {
+		fmt.Fprintf(&b, " Chance follows seed %d until all nodes serve, and seed %d from then on.", f.Setup.Start, f.Setup.Seed)
+	}
 	fmt.Fprintf(&b, " To see it again:\n\n    %s\n\n", again)
 	if len(f.Versions) > 0 {
 		fmt.Fprintf(&b, "The nodes say that they are version %s. ", strings.Join(f.Versions, " and "))
