@@ -110,7 +110,7 @@ func (h *hunting) flags(cmd *cobra.Command) {
 		"rate":        "operations a second, all clients together (default: drawn for each seed)",
 		"quiet-time":  "average pause between faults (default: drawn for each seed)",
 		"fault-time":  "average duration of a fault (default: drawn for each seed)",
-		"timing":      "sim: how long things take there, as for fallacy run (default: drawn for each seed)",
+		"timing":      "sim: latencies and processors, as for fallacy run (default: drawn for each seed)",
 		"faults":      "faults that seeds draw from, comma-separated (default: those that bring out --bug, or else " + huntFaults + ")",
 	} {
 		f.Lookup(name).Usage, f.Lookup(name).DefValue = usage, "" // which pflag then does not show
@@ -185,7 +185,7 @@ func (h *hunting) search(ctx context.Context, flags *pflag.FlagSet, p *progress)
 	defer cancel()
 	out := hunt.Hunt{
 		Space: space, Try: runner.try, Drop: runner.drop, Found: func(n int, f hunt.Find) error { return runner.keep(ctx, n, f) }, Say: func(text string) { p.say("%s", text) },
-		Cores: h.cores, First: first, Step: uint64(shard.Of), Last: last, Enough: h.enough, Shrink: h.shrink, Finds: dir.Finds,
+		Cores: h.cores, First: first, Step: uint64(shard.Of), Last: last, Enough: h.enough, Shrink: h.shrink, Finds: dir.Finds, Aside: dir.KeepTrouble,
 	}
 	if flags.Changed("control") {
 		out.Control = runner.control

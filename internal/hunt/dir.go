@@ -162,7 +162,7 @@ func (d *Dir) Work() string { return filepath.Join(d.Path, workDir) }
 // Found is where the nth find is kept.
 func (d *Dir) Found(n int) string { return filepath.Join(d.Path, foundDir, strconv.Itoa(n)) }
 
-// KeepTrouble moves the directory of a run that ended without a verdict to one with the name of its seed, which it returns.
+// KeepTrouble moves the directory of a run that ended without a verdict, or whose failure did not repeat, to one with the name of its seed, which it returns.
 // Further runs of the seed, as of a control or of shrinking, get the names SEED-2, SEED-3 and so on.
 func (d *Dir) KeepTrouble(seed uint64, run string) (string, error) {
 	first := filepath.Join(d.Path, troubleDir, strconv.FormatUint(seed, 10))

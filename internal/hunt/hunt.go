@@ -22,6 +22,9 @@ type Hunt struct {
 	Found func(n int, f Find) error // keeps a find as the nth, from 1 on, in place of what was there
 	Say   func(text string)
 
+	// Aside moves the run of a failure that is no find to where it is kept, and returns that place; nil: such runs are dropped.
+	Aside func(seed uint64, run string) (string, error)
+
 	Cores  int    // runs at the same time
 	First  uint64 // seed
 	Step   uint64 // from one seed to the next; 0: 1
@@ -181,10 +184,20 @@ func (h *Hunt) take(ctx context.Context, p *pending) error {
 	}
 	p.Unrepeated = why
 	if why != "" {
-		h.say("seed %d: %s", p.Setup.Seed, why)
-		h.drop(p.Outcome)
+		h.say("seed %d: %s%s", p.Setup.Seed, why, h.setAside(p))
 	}
 	return errors.Join(h.keep(n, found), h.Note(p.Tried)) // a seed that was not noted is tried again
+}
+
+// setAside keeps the run of a failure that is no find, and returns a clause that says where: it is all that shows what happened.
+func (h *Hunt) setAside(p *pending) (clause string) {
+	if h.Aside != nil && p.Outcome.Dir != "" {
+		if to, err := h.Aside(p.Setup.Seed, p.Outcome.Dir); err == nil {
+			return "; the run is in " + to
+		}
+	}
+	h.drop(p.Outcome)
+	return ""
 }
 
 // leave notes that a seed failed when there was no time to run it again. It is tried again when

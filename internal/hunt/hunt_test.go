@@ -281,8 +281,13 @@ func TestUnrepeatedIsNoFind(t *testing.T) {
 		}
 		return nil
 	}}
-	tried, finds, said := hunted(t, &w, func(*Hunt) {})
-	if len(finds) != 0 || tried[6].Unrepeated == "" || len(said) != 1 {
+	tried, finds, said := hunted(t, &w, func(h *Hunt) {
+		h.Aside = func(seed uint64, run string) (string, error) {
+			w.drop(Outcome{Dir: run})
+			return fmt.Sprint("aside/", seed), nil
+		}
+	})
+	if len(finds) != 0 || tried[6].Unrepeated == "" || len(said) != 1 || !strings.HasSuffix(said[0], "; the run is in aside/7") {
 		t.Errorf("got %d finds, and %q was said", len(finds), said)
 	}
 	if v := Verdict(tried, finds); v != fallacy.Unknown {
