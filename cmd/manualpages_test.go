@@ -320,5 +320,3 @@ func explained(name, doc string) string {
 	}
 	return name + " (" + doc + ")"
 }
-
-func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
