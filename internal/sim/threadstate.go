@@ -183,28 +183,16 @@ func copyThreads(all []int, states []threadState, instruction, room uint64, end 
 	if _, err := mem.f.WriteAt(kept, int64(room)); err != nil {
 		return nil, err
 	}
-	unforked, err := adviceOf(all[0])
+	first, err := callers[0].forkWhole(end)
 	if err != nil {
 		return nil, err
 	}
-	callers[0].advise(unforked, false)
-	callers[0].call(syscall.SYS_CLONE, end)
-	twin := callers[0].born
-	callers[0].advise(unforked, true)
-	if callers[0].err != nil || twin == 0 {
-		return nil, errors.Join(fmt.Errorf("fork thread %d", all[0]), callers[0].err)
-	}
-	ptrace.Wait(twin)
-	twins = append(twins, twin)
-	other, err := memoryOf(twin)
+	twins = append(twins, first.tid)
+	other, err := memoryOf(first.tid)
 	if err != nil {
 		return twins, err
 	}
 	defer other.f.Close()
-	first := newCaller(twin, &threadState{regs: states[0].regs}, instruction)
-	if first.advise(unforked, true); first.err != nil {
-		return twins, first.err
-	}
 	for range all[1:] {
 		first.call(syscall.SYS_CLONE, sameThread)
 		if first.err != nil || first.born == 0 {

@@ -4,9 +4,12 @@ package sim
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"syscall"
+
+	"github.com/fallacy-dev/fallacy/internal/sim/internal/ptrace"
 )
 
 // A program can keep memory from its children, as Node.js does with its heap, or have it wiped for them, as libraries of random
@@ -51,6 +54,24 @@ func adviceOf(pid int) (all []advice, err error) {
 		}
 	}
 	return all, nil
+}
+
+// forkWhole has a thread fork its process with all memory, and returns the new one. Flags are those of clone.
+func (c *caller) forkWhole(flags uint64) (*caller, error) {
+	unforked, err := adviceOf(c.tid)
+	if err != nil {
+		return nil, err
+	}
+	c.advise(unforked, false)
+	c.call(syscall.SYS_CLONE, flags)
+	tid := c.born
+	if c.advise(unforked, true); c.err != nil || tid == 0 {
+		return nil, errors.Join(fmt.Errorf("fork thread %d", c.tid), c.err)
+	}
+	ptrace.Wait(tid)
+	twin := newCaller(tid, &threadState{regs: c.regs}, c.regs.Rip)
+	twin.advise(unforked, true)
+	return twin, twin.err
 }
 
 // advise has a thread give all advice, or take it back.
