@@ -24,6 +24,13 @@ type Reseed struct {
 	Seed uint64        // 0: nothing changes
 }
 
+// Wait is a time for which a thread had to wait as chance had it, where that was long. A [Draw] tells more.
+type Wait struct {
+	At, Took time.Duration // virtual time
+	Host     string
+	For      string // "the disk" or "a processor"
+}
+
 // Draw is a choice that chance has made, other than of the order of threads.
 type Draw struct {
 	Of       Drawn

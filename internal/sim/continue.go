@@ -114,8 +114,17 @@ func (m *Machine) reseed(seed uint64) {
 
 // drew tells who wants to know of a choice of chance on a host.
 func (m *Machine) drew(h *host, d Draw) {
+	d.Host, d.Turn, d.At = h.Name, m.onward.turn, time.Duration(*m.clock.now-begin)
 	if m.opts.Drew != nil {
-		d.Host, d.Turn, d.At = h.Name, m.onward.turn, time.Duration(*m.clock.now-begin)
 		m.opts.Drew(d)
+	}
+	if m.opts.Waited == nil || d.Took < time.Millisecond {
+		return
+	}
+	switch d.Of {
+	case DrawnSync:
+		m.opts.Waited(Wait{d.At, d.Took, d.Host, "the disk"})
+	case DrawnWait:
+		m.opts.Waited(Wait{d.At, d.Took, d.Host, "a processor"})
 	}
 }

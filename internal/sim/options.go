@@ -34,6 +34,7 @@ type Options struct {
 	CoreDir string
 
 	Reseed Reseed
+	Waited func(Wait) // gets every long wait; may be nil
 	Drew   func(Draw) // gets the choices of chance; may be nil
 
 	// Continue takes effect when the first host's program asks for it; nil: nothing changes then.
