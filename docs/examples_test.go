@@ -147,14 +147,16 @@ func TestPostgreSQLInPowerCuts(t *testing.T) {
 		require.Absent(t, "ptrace", err)
 	}
 	dir := postgres(t)
-	run := func(variant string, seed int) (code int, out []byte) {
+	run := func(variant string, seed int, more ...string) (code int, out []byte) {
 		run := exec.Command("./fallacy", "run", "postgres.yaml", "--on", "sim", "--nodes", "1", "--faults", "power", "--quiet-time", "3s",
 			"--fault-time", "500ms", "--time", "12s", "--rate", "20", "--recovery", "10s", "--seed", strconv.Itoa(seed), "--bug="+variant)
+		run.Args = append(run.Args, more...)
 		run.Dir = dir
 		out, _ = run.CombinedOutput()
 		return run.ProcessState.ExitCode(), out
 	}
-	if code, out := run("", 1); code != 0 {
+	// It takes two seconds to start again, and has to serve between the power cuts.
+	if code, out := run("", 1, "--quiet-time", "7s", "--time", "20s"); code != 0 {
 		t.Errorf("synced: exit code %d, want 0\n%s", code, out)
 	}
 	// Some power cuts take the table itself. Nothing can be read then, and the run is unknown.
