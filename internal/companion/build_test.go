@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -96,12 +95,10 @@ func TestBuildAVersion(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
-	all, _ := filepath.Glob("../../extras/fallacy-*") // the pattern is right
-	for i := range all {
-		all[i] = filepath.Base(all[i])
-	}
-	if !slices.Equal(all, Names) {
-		t.Errorf("the module extras has %q, and Names are %q", all, Names)
+func TestWhatIsBuiltExists(t *testing.T) {
+	for _, name := range built {
+		if !exists(filepath.Join("..", "..", "extras", name, "main.go")) {
+			t.Errorf("the module extras has no %s", name)
+		}
 	}
 }

@@ -12,13 +12,14 @@ import (
 	"sync"
 )
 
-// Names are those of the programs.
-var Names = []string{"fallacy-bucket", "fallacy-kafka", "fallacy-mongodb", "fallacy-parquet", "fallacy-registry"}
+// built are the programs that a run may need, which are built on demand. For Parquet and buckets, scripts rely on the error
+// that says that the program is not there.
+var built = []string{"fallacy-kafka", "fallacy-mongodb", "fallacy-registry"}
 
 // builds has a function for each name that builds the program when it is first called.
 var builds sync.Map
 
-// Find returns the path of a program, which is in the directory of this one or in PATH. Otherwise it builds the program, if
+// Find returns the path of a program, which is in the directory of this one or in PATH. Otherwise it builds a program that runs need, if
 // Go is installed and the source of this one is known.
 func Find(name string) (string, error) {
 	if self, err := os.Executable(); err == nil {
@@ -32,7 +33,7 @@ func Find(name string) (string, error) {
 	}
 	missing := fmt.Errorf("%s is neither in PATH nor beside fallacy: releases have it (see install.sh), and in a clone of fallacy \"go build -C extras -o .. ./%s\" builds it", name, name)
 	s := ownSource()
-	if _, err := exec.LookPath("go"); err != nil || s == (source{}) || !slices.Contains(Names, name) {
+	if _, err := exec.LookPath("go"); err != nil || s == (source{}) || !slices.Contains(built, name) {
 		return "", missing
 	}
 	build, _ := builds.LoadOrStore(name, sync.OnceValues(func() (string, error) { return s.build(name) }))
