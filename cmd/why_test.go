@@ -51,8 +51,8 @@ func TestWhyOfKnownFailures(t *testing.T) {
 		{"sentinel", "run redis/set --on sim --plan ../hunt/testdata/redis-sentinel.json --time 5s --rate 60", byFault + "n1 cut off", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if *whyAll == 0 && !c.always {
-				t.Skip("NOT TESTED, as all take minutes: -why 20s runs it")
+			if *whyAll == 0 && !c.always && !require.Required("slow") {
+				t.Skip("NOT TESTED, as all take minutes: FALLACY_REQUIRE=long,slow runs it, and -why 20s limits its time")
 			}
 			if strings.Contains(c.command, "redis") {
 				require.Program(t, "redis", "redis-server")
