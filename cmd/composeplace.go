@@ -19,7 +19,7 @@ import (
 
 // The services of a Compose file run on simulated hosts if they work there, and else in containers. No file tells whether they
 // do: a program may need a call that the machine refuses, and a test may need the user's environment. So they are tried there
-// first without faults. What fails then would be blamed on a fault later.
+// first without faults, and what the machine lacks is not mistaken for the effect of a fault.
 
 // rehearsalTime is how long they are tried.
 const rehearsalTime = 4 * time.Second
@@ -29,6 +29,9 @@ const rehearsalTime = 4 * time.Second
 func (c Catalogue) placeServices(ctx context.Context, r request, flags *pflag.FlagSet, p *progress) (line string, err error) {
 	if paths, _ := composeFiles(r.What, r.files.More); len(paths) == 0 || flags.Changed("on") {
 		return "", nil
+	}
+	if err := sim.Supported(); err != nil { // before images are unpacked for it
+		return fmt.Sprintf("using --on docker: %v", err), flags.Set("on", "docker")
 	}
 	r.On, r.FaultsGiven = "sim", flags.Changed("faults")
 	r.give("on")
@@ -61,9 +64,6 @@ func (r request) rehearsal() request {
 
 // onlyInContainers returns why a system cannot run on simulated hosts as its file says, if that is known beforehand.
 func onlyInContainers(all *system.System) error {
-	if err := sim.Supported(); err != nil {
-		return err
-	}
 	if i := slices.IndexFunc(all.Services, func(s *system.Service) bool {
 		return s.Limits.Memory > 0 || s.Limits.CPUs > 0 || len(s.Limits.Sysctls) > 0
 	}); i >= 0 {
