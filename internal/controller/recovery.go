@@ -47,8 +47,9 @@ func (r *run) awaitRecovery(ctx context.Context, gen fallacy.Generator) error {
 // waited for: a rare one may not be invoked for long.
 const usualShare = 20
 
-// askHealth is the function that asks a service whether it is healthy. There are so many of them that a test which
-// takes seconds would be rare beside them, unless it runs only once. But a proxy is healthy before it serves.
+// askHealth is the function that asks a service whether it is healthy. Its calls are so frequent that a slow test would
+// count as rare beside them, so they do not count against a function that has succeeded more than once. Health alone
+// does not show that the system has recovered: a proxy is healthy before it serves.
 const askHealth = "health"
 
 // usual returns the functions that have worked so far and are not rare, each with a space
