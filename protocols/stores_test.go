@@ -66,7 +66,7 @@ func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
 
 // startRedis starts a server with some settings, in which PORT stands for its port.
 func startRedis(t *testing.T, settings string, args ...string) (port int) {
-	dir, port := t.TempDir(), conform.Port(t)
+	dir, port := t.TempDir(), require.Port(t)
 	text := strings.ReplaceAll("bind 127.0.0.1\nport PORT\ndir "+dir+"\n"+settings+"\n", "PORT", strconv.Itoa(port))
 	resultstest.Must(t, os.WriteFile(filepath.Join(dir, "redis.conf"), []byte(text), 0o600))
 	conform.Start(t, exec.Command(require.Program(t, "redis", "redis-server"), append([]string{filepath.Join(dir, "redis.conf")}, args...)...))
@@ -101,8 +101,8 @@ func TestRedisFindsThePrimary(t *testing.T) {
 func TestRedisFollowsRedirections(t *testing.T) {
 	require.Seconds(t)
 	t.Parallel()
-	bus := conform.Port(t)
-	one, two := startRedis(t, fmt.Sprintf("cluster-enabled yes\ncluster-port %d", bus)), startRedis(t, fmt.Sprintf("cluster-enabled yes\ncluster-port %d", conform.Port(t)))
+	bus := require.Port(t)
+	one, two := startRedis(t, fmt.Sprintf("cluster-enabled yes\ncluster-port %d", bus)), startRedis(t, fmt.Sprintf("cluster-enabled yes\ncluster-port %d", require.Port(t)))
 	dial := dialing(t, "redis", nil)
 	a, b := registers(t, dial, loopback(one)), registers(t, dial, loopback(two))
 	for _, args := range []string{fmt.Sprint(one, " cluster addslotsrange 0 16383"), fmt.Sprint(two, " cluster meet 127.0.0.1 ", one, " ", bus)} {
@@ -118,7 +118,7 @@ func TestEtcdWithUsersAndTLS(t *testing.T) {
 	require.Seconds(t)
 	t.Parallel()
 	cert, key := certificate(t)
-	dir, plain, addr, peer := t.TempDir(), loopback(conform.Port(t)), loopback(conform.Port(t)), "http://"+loopback(conform.Port(t))
+	dir, plain, addr, peer := t.TempDir(), loopback(require.Port(t)), loopback(require.Port(t)), "http://"+loopback(require.Port(t))
 	conform.Start(t, exec.Command(require.Program(t, "etcd", "etcd"), "--data-dir", dir+"/data", "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
 		"--initial-cluster", "default="+peer, "--listen-client-urls", "https://"+addr+",http://"+plain, "--advertise-client-urls", "https://"+addr,
 		"--cert-file", cert, "--key-file", key, "--bcrypt-cost", "4"))

@@ -4,35 +4,21 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"os/exec"
-	"slices"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/fallacy-dev/fallacy"
+	"github.com/fallacy-dev/fallacy/internal/require"
 	"go.mongodb.org/mongo-driver/v2/bson"
 )
 
 // primary starts a replica set of one member, which fails on request.
 func primary(t *testing.T) *node {
 	t.Helper()
-	program, err := exec.LookPath("mongod")
-	if err != nil {
-		if slices.Contains(strings.Split(os.Getenv("FALLACY_REQUIRE"), ","), "mongodb") {
-			t.Fatalf("required by FALLACY_REQUIRE: mongodb: %v", err)
-		}
-		t.Skipf("NOT TESTED, as mongodb is not available: %v", err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := l.Addr().String()
-	_ = l.Close() // the server takes its place
-	server := exec.Command(program, "--replSet", "fallacy", "--bind_ip", "127.0.0.1", "--port", strconv.Itoa(l.Addr().(*net.TCPAddr).Port),
+	program, addr := require.Program(t, "mongodb", "mongod"), require.Addr(t)
+	_, port, _ := net.SplitHostPort(addr)
+	server := exec.Command(program, "--replSet", "fallacy", "--bind_ip", "127.0.0.1", "--port", port,
 		"--nounixsocket", "--dbpath", t.TempDir(), "--wiredTigerCacheSizeGB", "0.25", "--setParameter", "enableTestCommands=1")
 	if err := server.Start(); err != nil {
 		t.Fatal(err)

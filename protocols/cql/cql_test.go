@@ -34,7 +34,7 @@ func node(t *testing.T) (addr string) {
 	if err = errors.Join(err, yaml.Unmarshal(text, &system)); err != nil {
 		t.Fatal(err)
 	}
-	dir, port, storage := t.TempDir(), conform.Port(t), conform.Port(t)
+	dir, port, storage := t.TempDir(), require.Port(t), require.Port(t)
 	files := system.Node.Files
 	files["cassandra.yaml"] = fmt.Sprintf(`cluster_name: fallacy
 partitioner: org.apache.cassandra.dht.Murmur3Partitioner

@@ -24,7 +24,7 @@ func broker(t *testing.T) (addr string) {
 	if home == "" {
 		require.Absent(t, "kafka", "KAFKA_HOME does not name a directory that has Kafka's jars in libs")
 	}
-	dir, port, controller := t.TempDir(), conform.Port(t), conform.Port(t)
+	dir, port, controller := t.TempDir(), require.Port(t), require.Port(t)
 	path := filepath.Join(dir, "server.properties")
 	if err := os.WriteFile(path, fmt.Appendf(nil, `process.roles=broker,controller
 node.id=1

@@ -21,7 +21,7 @@ func server(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port := conform.Port(t)
+	port := require.Port(t)
 	conform.Start(t, exec.Command(program, "-l", "127.0.0.1", "-U", "0", "-p", fmt.Sprint(port), "-u", who.Username))
 	return fmt.Sprintf("127.0.0.1:%d", port)
 }
@@ -38,7 +38,7 @@ func (o overtaken) Read(ctx context.Context, key string) (int, bool, error) {
 }
 
 func TestInFront(t *testing.T) {
-	ctx, cache, down := t.Context(), server(t), fmt.Sprintf("127.0.0.1:%d", conform.Port(t))
+	ctx, cache, down := t.Context(), server(t), fmt.Sprintf("127.0.0.1:%d", require.Port(t))
 	store := conform.Open(t, memcached.Dial, server(t)).(*memcached.Conn)
 	conform.Open(t, memcached.Dial, cache)
 	c := memcached.InFront(store, cache, false)

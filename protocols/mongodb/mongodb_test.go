@@ -49,7 +49,7 @@ func TestWritesAreAcknowledged(t *testing.T) {
 // server starts a replica set of one member.
 func server(t *testing.T) (addr string) {
 	program, companion := require.Program(t, "mongodb", "mongod"), require.Program(t, "mongodb", mongodb.Program)
-	port := conform.Port(t)
+	port := require.Port(t)
 	addr = fmt.Sprintf("127.0.0.1:%d", port)
 	conform.Start(t, exec.Command(program, "--replSet", "fallacy", "--bind_ip", "127.0.0.1", "--port", strconv.Itoa(port), "--nounixsocket",
 		"--dbpath", t.TempDir(), "--wiredTigerCacheSizeGB", "0.25"))

@@ -16,7 +16,7 @@ import (
 func server(t *testing.T) string {
 	t.Helper()
 	install, program := require.Program(t, "mariadb", "mariadb-install-db"), require.Program(t, "mariadb", "mariadbd")
-	dir, port := filepath.Join(t.TempDir(), "db"), conform.Port(t)
+	dir, port := filepath.Join(t.TempDir(), "db"), require.Port(t)
 	as := "--user=" + os.Getenv("USER")
 	if os.Getuid() == 0 {
 		as = "--user=root"

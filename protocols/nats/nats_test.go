@@ -19,7 +19,7 @@ import (
 
 func server(t *testing.T) (addr string) {
 	program := require.Program(t, "nats", "nats-server")
-	port, conf := conform.Port(t), filepath.Join(t.TempDir(), "conf")
+	port, conf := require.Port(t), filepath.Join(t.TempDir(), "conf")
 	if err := os.WriteFile(conf, fmt.Appendf(nil, "listen: \"127.0.0.1:%d\"\njetstream {store_dir: %q, max_file: 1GB}\n", port, t.TempDir()), 0o644); err != nil {
 		t.Fatal(err)
 	}

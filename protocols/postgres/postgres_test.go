@@ -20,7 +20,7 @@ func server(t *testing.T) string {
 	t.Helper()
 	initdb, program := require.Program(t, "postgres", "initdb"), require.Program(t, "postgres", "postgres")
 	dir := filepath.Join(t.TempDir(), "db")
-	port := conform.Port(t)
+	port := require.Port(t)
 	as := &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if os.Getuid() == 0 { // which it refuses
 		who, err := user.Lookup("postgres")

@@ -26,9 +26,9 @@ func store(t *testing.T) (addr string) {
 	argv := []string{"-logtostderr=true", "server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir=" + dir, "-master.telemetry=false", "-master.volumeSizeLimitMB=64",
 		"-volume.max=10", "-filer", "-s3", "-s3.config=" + users, "-s3.port.iceberg=0"}
 	for _, name := range []string{"master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc", "s3.port.grpc"} {
-		argv = append(argv, "-"+name+"="+strconv.Itoa(conform.Port(t)))
+		argv = append(argv, "-"+name+"="+strconv.Itoa(require.Port(t)))
 	}
-	port := conform.Port(t)
+	port := require.Port(t)
 	conform.Start(t, exec.Command(weed, append(argv, fmt.Sprintf("-s3.port=%d", port))...))
 	return fmt.Sprintf("127.0.0.1:%d", port)
 }

@@ -24,7 +24,7 @@ func server(t *testing.T) string {
 		require.Absent(t, "zookeeper", err)
 	}
 	java := require.Program(t, "zookeeper", "java")
-	dir, port := t.TempDir(), conform.Port(t)
+	dir, port := t.TempDir(), require.Port(t)
 	config := fmt.Sprintf("tickTime=500\ndataDir=%s\nclientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n", dir, port)
 	path := filepath.Join(dir, "zoo.cfg")
 	if err := os.WriteFile(path, []byte(config), 0o600); err != nil {

@@ -95,12 +95,7 @@ func TestAdoptEtcd(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer out.Close()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	url := "http://" + free.Addr().String()
-	free.Close()
+	url := "http://" + require.Addr(t)
 	cmd := runs(t, out, "etcd", "etcd", "--logger", "zap", "--log-outputs", "stderr", "--data-dir", filepath.Join(t.TempDir(), "d"),
 		"--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", "http://127.0.0.1:0")
 	post := func(path, body string) error {

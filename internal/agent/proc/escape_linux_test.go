@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -60,7 +61,7 @@ func TestNobodyGetsAway(t *testing.T) {
 			}
 			cmd := exec.Command(os.Args[0])
 			cmd.Dir = t.TempDir()
-			cmd.Env = append(os.Environ(), keeper+"="+script, "TMPDIR="+cmd.Dir)
+			cmd.Env = append(os.Environ(), keeper+"="+require.Addr(t)+" "+script, "TMPDIR="+cmd.Dir)
 			defer func() { _ = os.WriteFile(filepath.Join(cmd.Dir, "stop"), nil, 0o600) }()
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
@@ -69,21 +70,16 @@ func TestNobodyGetsAway(t *testing.T) {
 	}
 }
 
-// keep plays the agent.
+// keep plays the agent. The script is preceded by the address of its server.
 func keep(script string) error {
 	if err := AdoptOrphans(); err != nil {
 		return err
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	addr := l.Addr().String()
-	l.Close()
+	addr, script, _ := strings.Cut(script, " ")
 	server := fmt.Sprintf("env %s=%s %s", listener, addr, os.Args[0])
 	s := New(Spec{
 		Argv: []string{"/bin/sh", "-c", strings.NewReplacer("SERVER", server, "SELF", os.Args[0]).Replace(script)},
-		Env:  append(os.Environ(), keeper+"="), Output: filepath.Join(os.TempDir(), "out"), Ports: []uint16{uint16(l.Addr().(*net.TCPAddr).Port)},
+		Env:  append(os.Environ(), keeper+"="), Output: filepath.Join(os.TempDir(), "out"), Ports: []uint16{netip.MustParseAddrPort(addr).Port()},
 	})
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

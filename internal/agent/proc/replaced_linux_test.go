@@ -48,12 +48,7 @@ func TestServerThatIsStartedAgain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			addr := l.Addr().(*net.TCPAddr)
-			l.Close()
+			addr := &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: require.Port(t)}
 			s, out := supervise(t, strings.NewReplacer("ADDR", addr.String(), "SELF", os.Args[0]).Replace(c.script))
 			s.spec.Ports = []uint16{uint16(addr.Port)}
 			if err := s.Set(t.Context(), fallacy.Running); err != nil {

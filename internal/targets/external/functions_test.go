@@ -26,12 +26,7 @@ func everyWorkload() []*fallacy.Workload {
 func objects(t *testing.T) string {
 	t.Helper()
 	require.Program(t, "python3", "python3")
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := l.Addr().String()
-	l.Close()
+	addr := require.Addr(t)
 	host, port, _ := net.SplitHostPort(addr)
 	server := exec.Command("python3", "../../../examples/objects/store.py", host, port)
 	server.Stderr = os.Stderr

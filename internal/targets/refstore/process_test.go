@@ -5,16 +5,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/fallacy-dev/fallacy"
+	"github.com/fallacy-dev/fallacy/internal/require"
 )
 
 // cluster is a set of real processes on loopback: this test binary, run as nodes.
@@ -23,22 +22,6 @@ type cluster struct {
 	target    fallacy.Target
 	nodes     []fallacy.Node
 	processes map[string]*exec.Cmd
-}
-
-// freeAddr returns an address that a node can listen on. Connections that begin at 127.0.0.1 could
-// take its port before the node does, so it is another one where that is possible.
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	host := "127.0.0.1"
-	if runtime.GOOS == "linux" {
-		host = "127.0.0.2"
-	}
-	l, err := net.Listen("tcp", host+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
 }
 
 func newCluster(t *testing.T, size int, bug string) *cluster {
@@ -61,7 +44,7 @@ func newCluster(t *testing.T, size int, bug string) *cluster {
 
 // addNode chooses a node's addresses and makes them known to all nodes.
 func (c *cluster) addNode(name string) {
-	ports := map[string]string{"client": freeAddr(c.t), "peer": freeAddr(c.t)}
+	ports := map[string]string{"client": require.Addr(c.t), "peer": require.Addr(c.t)}
 	n := fallacy.Node{Name: name, Dir: filepath.Join(c.t.TempDir(), name), Listen: ports, Public: ports, Peers: map[string]map[string]string{}}
 	c.nodes = append(c.nodes, n)
 	for _, a := range c.nodes {

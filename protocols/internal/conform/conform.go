@@ -16,17 +16,6 @@ import (
 	"github.com/fallacy-dev/fallacy/protocols/relational"
 )
 
-// Port returns a port without a listener.
-func Port(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
-}
-
 // Start starts a server, which is killed at the end of the test. Its output is logged if the test fails.
 func Start(t *testing.T, server *exec.Cmd) {
 	t.Helper()
