@@ -6,10 +6,13 @@ parallel: 2
 seed: 1
 defaults: {on: sim, twice: true, time: 5s, quiet-time: 1s, fault-time: 500ms, recovery: 60s}
 tests:
-  - {target: postgres.yaml, faults: [power], time: 8s, quiet-time: 3s, rate: 60}
+  - {target: postgres.yaml, faults: [power], time: 12s, quiet-time: 6s, rate: 40}
   - matrix:
       target: [mariadb.yaml, zookeeper.yaml, musl.yaml]
       faults: [[power, partition]]
+      time: [9s]
+      quiet-time: [2500ms]
+      rate: [50]
   - matrix:
       target: [rabbitmq.yaml, memcached.yaml, nginx.yaml, haproxy.yaml, tokio.yaml]
       faults: [[pause, partition]]

@@ -23,8 +23,8 @@ static char *request(int c, char *text, size_t size) {
 static void save(const char *key, const char *value) {
 	char temp[128];
 	snprintf(temp, sizeof temp, "%s.%d", key, getpid());
-	int f = open(temp, O_CREAT | O_WRONLY | O_TRUNC, 0644), dir = open(".", O_RDONLY);
-	if (f < 0 || write(f, value, strlen(value)) < 0 || fsync(f) || rename(temp, key) || fsync(dir)) {
+	int f = open(temp, O_CREAT | O_WRONLY | O_TRUNC, 0644);
+	if (f < 0 || write(f, value, strlen(value)) < 0 || fsync(f) || rename(temp, key)) {
 		perror(key);
 		exit(1);
 	}
@@ -37,6 +37,9 @@ static void answer(int c) {
 	if (!strncmp(text, "PUT", 3))
 		save(key, body);
 	int f = open(key, O_RDONLY);
+	// A read syncs too: it may have met a value whose writer has not got here yet.
+	if (fsync(open(".", O_RDONLY)))
+		exit(1);
 	ssize_t n = f < 0 ? -1 : read(f, value, sizeof value - 1);
 	if (n >= 0)
 		value[n] = 0;
