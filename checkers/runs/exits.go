@@ -21,7 +21,8 @@ says why. So are crashes found that write nothing, such as a segmentation fault 
 process that the kernel killed to have its memory. A server that another program on
 its node has started again counts as well, if it listens at a port of the target's.
 
-Exits that the target declares as expected are ignored, and so are those before the run began.
+Exits that the target declares as expected are ignored. So are those before the run began,
+except for a segmentation fault, a bus error, an illegal instruction or an arithmetic fault.
 
 Source: what ScyllaDB's and CockroachDB's testers look for after each run of Jepsen's.`
 
@@ -31,6 +32,13 @@ type End struct {
 	At     time.Duration // since the run began
 	Status string        // "exit status 1", "signal: killed"
 	Output string        // the last lines that were written before
+}
+
+func (e End) when() string {
+	if e.At < 0 {
+		return "before the first operation"
+	}
+	return fmt.Sprint("after ", e.At.Round(100*time.Millisecond))
 }
 
 // Exits returns the checker of whether processes ended by themselves, on so many nodes.
@@ -43,8 +51,8 @@ func Exits(nodes int, ends []End) *fallacy.Checker {
 			var found evidence.Anomalies
 			for _, e := range alike(ends) {
 				lines := strings.Split(e.Output, "\n")
-				found.Add("crash", nil, "the process on %s ended by itself after %v, with %s%s; the last that it wrote: %s",
-					e.Node, e.At.Round(100*time.Millisecond), e.Status, repeated(e.count), evidence.Cut(lines[words.Reason(lines)]))
+				found.Add("crash", nil, "the process on %s ended by itself %s, with %s%s; the last that it wrote: %s",
+					e.Node, e.when(), e.Status, repeated(e.count), evidence.Cut(lines[words.Reason(lines)]))
 			}
 			return found.Finding(nodes, nil), nil
 		},

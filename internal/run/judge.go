@@ -8,10 +8,15 @@ import (
 
 	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/checkers"
+	"github.com/fallacy-dev/fallacy/internal/lazyregexp"
 	"github.com/fallacy-dev/fallacy/internal/nodelog"
 	"github.com/fallacy-dev/fallacy/nemesis"
 	"github.com/fallacy-dev/fallacy/results"
 )
+
+// fatalFault matches the exit of a process that the processor has stopped, also as a shell reports it. Other exits before the
+// run begins are no crashes: many servers exit or abort until those that they need have started.
+var fatalFault = lazyregexp.New(`^signal: (segmentation fault|bus error|illegal instruction|floating point exception)|^exit status 13[2569]$`)
 
 // General returns the checkers that judge every run, given what is known of it and its
 // nodes' logs, as <node>/<file>; may be nil.
@@ -23,7 +28,7 @@ func General(run results.Run, logs fs.FS) []*fallacy.Checker {
 	var ends []checkers.End
 	for _, m := range run.Members {
 		for _, e := range m.Exits {
-			if !e.Expected && e.At >= 0 {
+			if !e.Expected && (e.At >= 0 || fatalFault().MatchString(e.Status)) {
 				ends = append(ends, checkers.End{Node: m.Node, At: e.At, Status: e.Status, Output: e.Output})
 			}
 		}
