@@ -24,34 +24,53 @@ import (
 // rehearsalTime is how long they are tried.
 const rehearsalTime = 4 * time.Second
 
-// placeServices sets the flag --on if r is about a Compose file and the user has left it open. It returns a line that says
-// which place it has chosen and why; "" if it has not.
-func (c Catalogue) placeServices(ctx context.Context, r request, flags *pflag.FlagSet, p *progress) (line string, err error) {
+// A placement is the choice of a place for services.
+type placement struct {
+	line string // says which place and why; "" if there was no choice
+
+	// The rehearsal and its directory, if it has shown a bug. The command is invalid then, whatever its own runs show.
+	failed *results.Run
+	dir    string
+}
+
+// placeServices sets the flag --on if r is about a Compose file and the user has left it open.
+func (c Catalogue) placeServices(ctx context.Context, r request, flags *pflag.FlagSet, p *progress) (placement, error) {
 	if paths, _ := composeFiles(r.What, r.files.More); len(paths) == 0 || flags.Changed("on") {
-		return "", nil
+		return placement{}, nil
 	}
 	if err := sim.Supported(); err != nil { // before images are unpacked for it
-		return fmt.Sprintf("using --on docker: %v", err), flags.Set("on", "docker")
+		return placement{line: fmt.Sprintf("using --on docker: %v", err)}, flags.Set("on", "docker")
 	}
 	r.On, r.FaultsGiven = "sim", flags.Changed("faults")
 	r.give("on")
 	_, refused := c.prepare(r)
 	t, err := c.prepare(r.rehearsal())
 	if refused != nil || err != nil {
-		return "", nil // the run itself reports what is wrong with the request
+		return placement{}, nil // the run itself reports what is wrong with the request
 	}
+	var place placement
 	obstacle := onlyInContainers(t.composed.project.System)
 	if obstacle == nil {
 		p.say("trying the services on simulated hosts, without faults; --on sim or --on docker skips that")
-		obstacle = t.rehearse(ctx)
+		place, obstacle = t.rehearse(ctx)
 	}
 	switch {
 	case ctx.Err() != nil:
-		return "", errors.New("interrupted before the run began")
+		return placement{}, errors.New("interrupted before the run began")
 	case obstacle != nil:
-		return fmt.Sprintf("using --on docker: %v", obstacle), flags.Set("on", "docker")
+		return placement{line: fmt.Sprintf("using --on docker: %v", obstacle)}, flags.Set("on", "docker")
 	}
-	return "using --on sim: the power is cut as well, and the same seed gives the same history", flags.Set("on", "sim")
+	place.line = "using --on sim: the power is cut as well, and the same seed gives the same history"
+	return place, flags.Set("on", "sim")
+}
+
+// overrules reports whether the rehearsal has shown a bug that a command with this verdict has missed, and says so.
+func (place placement) overrules(verdict fallacy.Verdict, p *progress) bool {
+	if place.failed == nil || verdict == fallacy.Invalid {
+		return false
+	}
+	p.say("this was %s, but the short run without faults before it was invalid: %s; it is kept in %s", verdict, mainReason(*place.failed), place.dir)
+	return true
 }
 
 // rehearsal returns the request for a short run of the same system and workload without faults.
@@ -72,20 +91,30 @@ func onlyInContainers(all *system.System) error {
 	return nil
 }
 
-// rehearse does the run, and returns why it was not valid. Only then is it kept.
-func (t *prepared) rehearse(ctx context.Context) (err error) {
+// rehearse does the run, and returns why the services do not work on simulated hosts. It is kept unless it is valid.
+func (t *prepared) rehearse(ctx context.Context) (place placement, err error) {
 	if t.Runs, err = os.MkdirTemp("", "fallacy-rehearsal-"); err != nil {
-		return err
+		return place, err
 	}
 	made, dir, err := t.run(ctx, nil)
 	switch {
 	case ctx.Err() != nil || err == nil && made.Verdict == fallacy.Valid:
-		return os.RemoveAll(t.Runs)
+		return place, os.RemoveAll(t.Runs)
 	case err != nil:
 		_ = os.Remove(t.Runs) // if it is empty; else the error names the logs in it
-		return fmt.Errorf("the services do not run on simulated hosts: %s", strings.Join(strings.Fields(err.Error()), " "))
+		return place, fmt.Errorf("the services do not run on simulated hosts: %s", strings.Join(strings.Fields(err.Error()), " "))
+	case showsBug(made):
+		return placement{failed: &made, dir: dir}, nil
 	}
-	return fmt.Errorf("on simulated hosts a run without faults was %s: %s; it is kept in %s", made.Verdict, mainReason(made), dir)
+	return place, fmt.Errorf("on simulated hosts a run without faults was %s: %s; it is kept in %s", made.Verdict, mainReason(made), dir)
+}
+
+// showsBug reports whether a run has an anomaly that no gap of the machine explains. A call that it refuses, or a variable that
+// is missing there, makes programs crash and tests fail, but gives no wrong answers.
+func showsBug(run results.Run) bool {
+	return slices.ContainsFunc(run.Findings, func(f results.Finding) bool {
+		return len(f.Anomalies) > 0 && !slices.Contains([]string{"crashes", "exits", "returns", "tests"}, f.Checker)
+	})
 }
 
 // mainReason returns the first anomaly of a run, or else why it is unknown.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/internal/hunt"
 	"github.com/fallacy-dev/fallacy/internal/suite"
 	"github.com/fallacy-dev/fallacy/nemesis"
@@ -142,8 +143,8 @@ func (h *hunting) hunt(ctx context.Context, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if place != "" {
-		p.say("%s", place)
+	if place.line != "" {
+		p.say("%s", place.line)
 	}
 	dir, err := h.search(ctx, cmd.Flags(), p)
 	if err != nil {
@@ -152,7 +153,11 @@ func (h *hunting) hunt(ctx context.Context, cmd *cobra.Command) error {
 		}
 		return err
 	}
-	return h.tell(cmd.OutOrStdout(), dir, ctx.Err() != nil)
+	err = h.tell(cmd.OutOrStdout(), dir, ctx.Err() != nil)
+	if place.overrules(dir.Summary().Verdict, p) {
+		return judged(fallacy.Invalid)
+	}
+	return err
 }
 
 // search tries seeds. The directory that it returns with an error has what was found until then.

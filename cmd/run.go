@@ -94,7 +94,7 @@ func runCommand(c Catalogue) *cobra.Command {
 				r.What = ""
 			}
 			p := newProgress(cmd.ErrOrStderr())
-			t, err := c.prepareTyped(cmd.Context(), &r, cmd.Flags(), p)
+			t, place, err := c.prepareTyped(cmd.Context(), &r, cmd.Flags(), p)
 			if err != nil {
 				return troubled(cmd.OutOrStdout(), err, asJSON)
 			}
@@ -109,6 +109,9 @@ func runCommand(c Catalogue) *cobra.Command {
 				if err := t.twice(cmd, dir); err != nil {
 					return unjudged(cmd.OutOrStdout(), err, asJSON)
 				}
+			}
+			if place.overrules(run.Verdict, p) {
+				run, dir = *place.failed, place.dir
 			}
 			err = announce(cmd.OutOrStdout(), run, dir, asJSON)
 			if next := t.next(run.Verdict); next != "" && !asJSON {
@@ -125,13 +128,15 @@ func runCommand(c Catalogue) *cobra.Command {
 }
 
 // prepareTyped prepares the run that a command line asks for. The flags are bound to r.
-func (c Catalogue) prepareTyped(ctx context.Context, r *request, flags *pflag.FlagSet, p *progress) (_ *prepared, err error) {
+func (c Catalogue) prepareTyped(ctx context.Context, r *request, flags *pflag.FlagSet, p *progress) (*prepared, placement, error) {
 	r.Given = givenIn(flags)
-	if r.usual, err = c.placeServices(ctx, *r, flags, p); err != nil {
-		return nil, err
+	place, err := c.placeServices(ctx, *r, flags, p)
+	if err != nil {
+		return nil, place, err
 	}
-	r.FaultsGiven, r.Given = flags.Changed("faults"), givenIn(flags)
-	return c.prepare(*r)
+	r.usual, r.FaultsGiven, r.Given = place.line, flags.Changed("faults"), givenIn(flags)
+	t, err := c.prepare(*r)
+	return t, place, err
 }
 
 // flags adds the flags of a run to a command, whose defaults are the values of r.

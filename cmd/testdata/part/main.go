@@ -1,4 +1,4 @@
-// Part is a service for tests: serve PORT [UPSTREAM], check URL, exit STATUS, assert TEXT, write FILE, await FILE, install DIR,
+// Part is a service for tests: serve PORT [UPSTREAM], check URL, exit STATUS, assert TEXT [AFTER], write FILE, await FILE, install DIR,
 // hoard MIB.
 // Under the names of test commands it is these.
 package main
@@ -59,7 +59,12 @@ func main() {
 		lines := fmt.Sprintf(`{"antithesis_setup":{"status":"complete"}}
 {"antithesis_assert":{"hit":true,"must_hit":true,"assert_type":"always","message":%q,"id":"a","condition":false}}
 `, args[0])
-		fmt.Println(os.WriteFile(path, []byte(lines), 0o644))
+		write := func() { fmt.Println(os.WriteFile(path, []byte(lines), 0o644)) }
+		if after, err := time.ParseDuration(args[len(args)-1]); err == nil {
+			time.AfterFunc(after, write)
+		} else {
+			write()
+		}
 		fmt.Println(http.ListenAndServe(":9000", nil))
 	case "write":
 		fmt.Println(os.WriteFile(args[0], []byte("written"), 0o644))
