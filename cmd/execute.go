@@ -93,16 +93,17 @@ func (t *prepared) asTrial(p *progress) run.Trial {
 		Runs:    t.Runs,
 		Report:  write,
 		Lenient: t.optional,
-		Pace:    t.keepPace(p.say),
+		Pace:    t.keepPace(t.awaitsNodes(), p.say),
 
-		Continue: goesOn,
-		Steps:    steps,
-		Longer:   t.Longer,
+		Continue:   goesOn,
+		Steps:      steps,
+		Longer:     t.Longer,
+		AwaitNodes: t.awaitsNodes(),
 
 		StartTimeout: t.Start,
 		Checkers:     extra,
 		Unjudged:     t.On == "sim",
-		Watch:        run.Watch{Say: say, Begin: begin, Note: p.note, Early: p.cut, End: p.stop},
+		Watch:        run.Watch{Say: say, Begin: begin, Until: p.prolong, Note: p.note, Early: p.cut, End: p.stop},
 	}
 }
 

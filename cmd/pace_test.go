@@ -23,7 +23,7 @@ func TestPace(t *testing.T) {
 		r := defaultRequest()
 		r.give(c.given...)
 		test := fallacy.Test{Time: r.Time, Recovery: r.Recovery, Nemeses: []fallacy.Nemesis{{Name: "kill"}}}
-		if pace := r.keepPace(func(string, ...any) {}); pace != nil {
+		if pace := r.keepPace(false, func(string, ...any) {}); pace != nil {
 			pace(&test, c.start)
 		}
 		if paced, long := test.Nemeses[0].Schedule != nil, test.Time > r.Time; paced != c.paced || long != c.long {

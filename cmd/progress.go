@@ -87,6 +87,16 @@ func (p *progress) start(length time.Duration) {
 	}()
 }
 
+// prolong notes that the run lasts longer.
+func (p *progress) prolong(length time.Duration) {
+	if p == nil {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.length = length
+}
+
 // cut notes that the run ends now, whatever its length was to be.
 func (p *progress) cut() {
 	if p == nil {

@@ -171,7 +171,7 @@ func (r *request) declare(f *pflag.FlagSet) {
 	f.StringSliceVar(&r.Checkers, "checker", r.Checkers, "additional checker: a name, or the path of a program")
 	f.DurationVar(&r.CheckerTime, "checker-time", r.CheckerTime, "how long each additional checker may take; 0: 5m")
 	f.DurationVar(&r.Start, "start-timeout", r.Start, "maximum time until every node is ready (default 30s, or as in the target's description)")
-	f.DurationVar(&r.Quiet, "quiet-time", r.Quiet, "average pause between faults; without it, a system that takes long to start has longer ones")
+	f.DurationVar(&r.Quiet, "quiet-time", r.Quiet, "average pause between faults; without it, faults keep the pace of a system that takes long to start")
 	f.DurationVar(&r.Fault, "fault-time", r.Fault, "average duration of a fault")
 	r.files.flags(f)
 	f.Uint64Var(&r.StartSeed, "start-seed", r.StartSeed, "sim: seed until all nodes serve, where --seed takes over; 0: --seed counts from the beginning")

@@ -39,6 +39,13 @@ type Options struct {
 	// Longer has the workload go on until that time, after it was the same as without. 0: it ends when the test says so.
 	Longer time.Duration
 
+	// AwaitNodes has faults wait while a node that has served does not, and the workload last that much longer: in all for at
+	// most four times the test's Recovery. Faults without a schedule do not wait.
+	AwaitNodes bool
+
+	// Prolonged is called with the new end of the workload under faults whenever that has moved; may be nil.
+	Prolonged func(until time.Duration)
+
 	// Steps returns the nth step of the run, from 0 on; may be nil.
 	Steps func(n int) (Step, error)
 }
@@ -64,6 +71,7 @@ type run struct {
 	hasty   bool           // the phase does not wait for outstanding ops at its end
 	under   []fallacy.Op   // by worker: the last op handed out
 	worked  map[string]int // by function: ops that succeeded
+	outages outages
 	began   time.Time
 	index   int
 	steps   int             // that were asked for
@@ -126,8 +134,10 @@ func (r *run) phases(ctx context.Context) error {
 	err := r.phase(ctx, r.test.Time)
 	r.open = false
 	if more := r.opts.Longer - r.test.Time; err == nil && more > 0 && ctx.Err() == nil {
+		r.test.Time += more
 		err = r.phase(ctx, more)
 	}
+	r.outages.left = 0
 	if err != nil {
 		return errors.Join(err, r.healUnrecorded(context.WithoutCancel(ctx)))
 	}
@@ -224,6 +234,7 @@ func resetTimer(t *time.Timer, wait time.Duration) {
 // step records the completions in taken together with the next invocations, and only then
 // hands out the new ops.
 func (r *run) step(taken []completion) (wait time.Duration, over bool, err error) {
+	r.awaitNodes(r.now())
 	var batch []fallacy.Op
 	for _, c := range taken {
 		if op, ok := r.accept(c); ok {
@@ -249,6 +260,7 @@ func (r *run) step(taken []completion) (wait time.Duration, over bool, err error
 		}
 		op.Index = r.index
 		r.index++
+		r.noteOutage(op)
 		batch = append(batch, op)
 	}
 	if len(batch) > 0 {
@@ -271,6 +283,7 @@ func (r *run) answered(op fallacy.Op) fallacy.Op {
 	if op.IsClient() && op.Type == fallacy.OK {
 		r.worked[op.F]++
 	}
+	r.noteOutage(op)
 	r.sched.Complete(op)
 	return op
 }

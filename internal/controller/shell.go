@@ -27,6 +27,9 @@ func newRun(test fallacy.Test, cluster fallacy.Cluster, opts Options) *run {
 	r.sched.Pace(test.Rate, chance.At("rate"))
 	r.sched.Respite(respites * test.Recovery)
 	r.sched.Reseed(schedule.Reseed(opts.Reseed))
+	if opts.AwaitNodes && len(test.Nemeses) > 0 {
+		r.outages = outages{left: respites * test.Recovery, nodes: make(map[string]*outage)}
+	}
 	r.front = front(cluster)
 	for w := range test.Concurrency {
 		r.workers = append(r.workers, r.newWorker(w, 0))

@@ -14,7 +14,7 @@ func (t *Trial) goOn(ctx context.Context, c Cluster, run *results.Run) error {
 		return err
 	}
 	next.Test.Target = t.Test.Target // it knows the nodes
-	t.Test, t.About, t.Pace, t.Lenient = next.Test, next.About, next.Pace, next.Lenient
+	t.Test, t.About, t.Pace, t.AwaitNodes, t.Lenient = next.Test, next.About, next.Pace, next.AwaitNodes, next.Lenient
 	if err := t.refuse(c); err != nil {
 		return err
 	}

@@ -46,9 +46,11 @@ type Trial struct {
 	// the target, the workload and the nodes are those of this trial. nil: all is.
 	Continue func(ctx context.Context) (Trial, error)
 
-	Reseed controller.Reseed
-	Longer time.Duration                        // see [controller.Options]
-	Steps  func(n int) (controller.Step, error) // the same
+	// See [controller.Options].
+	Reseed     controller.Reseed
+	Longer     time.Duration
+	AwaitNodes bool
+	Steps      func(n int) (controller.Step, error)
 
 	Lenient  bool               // leave out faults that the nodes do not support
 	Checkers []*fallacy.Checker // in addition to the workload's own and those of every run
@@ -63,6 +65,7 @@ type Trial struct {
 type Watch struct {
 	Say   func(text string)          // a message for the user
 	Begin func(length time.Duration) // the workload begins
+	Until func(length time.Duration) // it lasts longer, as faults wait for a node
 	Note  func(ops []fallacy.Op)     // ops, as they are recorded
 	Early func()                     // the workload ends before its time, as the user asked
 	End   func()                     // the workload has ended
@@ -309,6 +312,8 @@ func (t *Trial) drive(ctx context.Context, c Cluster, dir *results.Dir, run *res
 		ReadyTimeout: t.startTimeout(),
 		Reseed:       t.Reseed,
 		Longer:       t.Longer,
+		AwaitNodes:   t.AwaitNodes,
+		Prolonged:    func(until time.Duration) { t.prolonged(run, until) },
 		Steps:        t.Steps,
 		Final:        func(index int) { run.Final = index },
 		Unready: func(err error) {
@@ -322,6 +327,13 @@ func (t *Trial) drive(ctx context.Context, c Cluster, dir *results.Dir, run *res
 	}
 	ask(context.WithoutCancel(ctx)) // the version may have changed, or not been available before
 	return err
+}
+
+// prolonged notes that the workload lasts until a later time.
+func (t *Trial) prolonged(run *results.Run, until time.Duration) {
+	if run.Time = until; t.Watch.Until != nil {
+		t.Watch.Until(until)
+	}
 }
 
 // checkers returns all checkers of the trial.

@@ -2,8 +2,8 @@ package schedule
 
 import "time"
 
-// respiteAfter is how long no operation must have succeeded before faults are postponed.
-const respiteAfter = 3 * time.Second
+// RespiteAfter is how long no operation must have succeeded before faults are postponed.
+const RespiteAfter = 3 * time.Second
 
 // respite gives a system that is down time to recover. While no client operation succeeds,
 // no further fault is injected, for a limited time, and the quiet time of every nemesis is
@@ -25,7 +25,7 @@ func (r *respite) invoked(now time.Duration) {
 
 // since returns the time from which faults are postponed, and whether they are at now.
 func (r *respite) since(now time.Duration) (from time.Duration, waits bool) {
-	from = r.asked + respiteAfter
+	from = r.asked + RespiteAfter
 	return from, r.asking && r.most > 0 && now >= from && now < from+r.most
 }
 
@@ -41,4 +41,16 @@ func (r *respite) succeeded(now time.Duration, lanes []lane) {
 		}
 	}
 	r.asking = false
+}
+
+// Suspend takes the time d before now out of the phase, and out of the quiet time of every nemesis.
+func (s *Scheduler) Suspend(now, d time.Duration) {
+	s.Until += d
+	s.respite.stood += d
+	s.respite.asked = min(s.respite.asked+d, now) // so that a respite does not count it again
+	for i := range s.lanes {
+		if l := &s.lanes[i]; !l.clients && !l.broken {
+			l.stood += min(d, now-l.healed)
+		}
+	}
 }
