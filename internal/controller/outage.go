@@ -5,13 +5,20 @@ import (
 	"time"
 
 	"github.com/fallacy-dev/fallacy"
-	"github.com/fallacy-dev/fallacy/internal/schedule"
+)
+
+// Faults wait for a node that has not served for outageLeast, and for outageGrace after the heal of what may have caused that.
+// The grace is shorter than the usual pause between faults, and long enough for a quick restart.
+const (
+	outageLeast = 2 * time.Second
+	outageGrace = time.Second
 )
 
 // outages keeps track of nodes that have stopped serving, for [Options.AwaitNodes].
 type outages struct {
 	left    time.Duration      // for how long faults may still wait; 0: they do not
 	nodes   map[string]*outage // those that have served
+	faults  map[string]span    // by nemesis: its last fault
 	counted time.Duration      // the wait until then has been added to the run
 	awaited string             // the node that the user was last told of
 }
@@ -22,9 +29,20 @@ type outage struct {
 	asked bool
 }
 
-// note records an op of a client at the node that it usually talks to.
+// span is the time for which a fault was in force.
+type span struct {
+	began, ended time.Duration
+	healed       bool
+}
+
+// note records an op of a nemesis, or of a client at the node that it usually talks to.
 func (o *outages) note(op fallacy.Op) {
-	switch n := o.nodes[op.Node]; {
+	switch n, last := o.nodes[op.Node], o.faults[op.Nemesis]; {
+	case !op.IsClient() && op.F == inject && op.Type == fallacy.Invoke:
+		o.faults[op.Nemesis] = span{began: op.Time}
+	case !op.IsClient() && op.F == heal && op.Type == fallacy.Info:
+		o.faults[op.Nemesis] = span{last.began, op.Time, true}
+	case !op.IsClient():
 	case op.Type == fallacy.OK && n == nil:
 		o.nodes[op.Node] = &outage{}
 	case op.Type == fallacy.OK:
@@ -34,20 +52,37 @@ func (o *outages) note(op fallacy.Op) {
 	}
 }
 
-// longest returns the node with the longest outage, if faults are to wait for it, and from when on they are.
+// due returns from when on faults wait for an outage; false while a fault that may have caused it is in force.
+func (o *outages) due(n *outage) (from time.Duration, ok bool) {
+	from = n.since + outageLeast
+	for _, f := range o.faults {
+		if f.began > n.since+outageGrace {
+			continue
+		}
+		if !f.healed {
+			return 0, false
+		}
+		from = max(from, f.ended+outageGrace)
+	}
+	return from, true
+}
+
+// longest returns the node that faults have had to wait for the longest, if any, and since when.
 func (o *outages) longest(nodes []fallacy.Node, now time.Duration) (node string, from time.Duration) {
 	from = now
 	for _, one := range nodes {
-		if n := o.nodes[one.Name]; n != nil && n.asked && n.since+schedule.RespiteAfter < from {
-			node, from = one.Name, n.since+schedule.RespiteAfter
+		if n := o.nodes[one.Name]; n != nil && n.asked {
+			if due, ok := o.due(n); ok && due < from {
+				node, from = one.Name, due
+			}
 		}
 	}
 	return node, from
 }
 
-// noteOutage passes on an op that says whether a node serves. Tests that run elsewhere do not.
+// noteOutage passes on an op, unless it is a test that ran elsewhere than at its worker's node.
 func (r *run) noteOutage(op fallacy.Op) {
-	if r.outages.left > 0 && op.IsClient() && op.Node == r.workers[op.Process%len(r.workers)].node.Name {
+	if r.outages.left > 0 && (!op.IsClient() || op.Node == r.workers[op.Process%len(r.workers)].node.Name) {
 		r.outages.note(op)
 	}
 }

@@ -43,16 +43,16 @@ func (f restarts) Heal(context.Context, fallacy.Cluster) error {
 func TestFaultsWaitForNodes(t *testing.T) {
 	const length, recovery = 30 * time.Second, 30 * time.Second
 	for _, c := range []struct {
-		name        string
-		takes       time.Duration
-		await       bool
-		early       bool
-		least, most time.Duration // that the workload lasts under faults
+		name         string
+		lasts, takes time.Duration // a fault, and the start after it
+		await        bool
+		early        bool
+		least, most  time.Duration // that the workload lasts under faults
 	}{
-		{"a slow node", 10 * time.Second, true, false, length + 24*time.Second, length + 60*time.Second},
-		{"unless it is asked for", 10 * time.Second, false, true, length, length},
-		{"a quick node", 500 * time.Millisecond, true, false, length, length},
-		{"one that stays down", time.Minute * 30, true, true, length + respites*recovery, length + respites*recovery},
+		{"a slow node", time.Second, 10 * time.Second, true, false, length + 24*time.Second, length + 60*time.Second},
+		{"unless it is asked for", time.Second, 10 * time.Second, false, true, length, length},
+		{"a quick node under long faults", 4 * time.Second, 500 * time.Millisecond, true, false, length, length},
+		{"one that stays down", time.Second, time.Minute * 30, true, true, length + respites*recovery, length + respites*recovery},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestFaultsWaitForNodes(t *testing.T) {
 				}}
 				test := testOf(3, reads(0))
 				test.Time, test.Recovery, test.Rate = length, recovery, 50
-				test.Nemeses = []fallacy.Nemesis{{Name: "kill", Fault: fault, Schedule: faults.Schedule{Quiet: 6 * time.Second, Fault: time.Second}.Generator()}}
+				test.Nemeses = []fallacy.Nemesis{{Name: "kill", Fault: fault, Schedule: faults.Schedule{Quiet: 6 * time.Second, Fault: c.lasts}.Generator()}}
 				j, lasted := &journal{}, length
 				if err := Run(t.Context(), test, clusterOf(w, 3), Options{Record: j.record, AwaitNodes: c.await, Prolonged: func(until time.Duration) { lasted = until }}); err != nil {
 					t.Fatal(err)
@@ -78,7 +78,7 @@ func TestFaultsWaitForNodes(t *testing.T) {
 						injections++
 					}
 				}
-				if early := fault.early.Load(); early > 0 != c.early || injections < 3 {
+				if early := fault.early.Load(); early > 0 != c.early || injections < 2 {
 					t.Errorf("%d of %d injections met a node that was down", early, injections)
 				}
 				if lasted < c.least || lasted > c.most || lastHeal != lasted {

@@ -28,7 +28,7 @@ func newRun(test fallacy.Test, cluster fallacy.Cluster, opts Options) *run {
 	r.sched.Respite(respites * test.Recovery)
 	r.sched.Reseed(schedule.Reseed(opts.Reseed))
 	if opts.AwaitNodes && len(test.Nemeses) > 0 {
-		r.outages = outages{left: respites * test.Recovery, nodes: make(map[string]*outage)}
+		r.outages = outages{left: respites * test.Recovery, nodes: make(map[string]*outage), faults: make(map[string]span)}
 	}
 	r.front = front(cluster)
 	for w := range test.Concurrency {

@@ -2,8 +2,8 @@ package schedule
 
 import "time"
 
-// RespiteAfter is how long no operation must have succeeded before faults are postponed.
-const RespiteAfter = 3 * time.Second
+// respiteAfter is how long no operation must have succeeded before faults are postponed.
+const respiteAfter = 3 * time.Second
 
 // respite gives a system that is down time to recover. While no client operation succeeds,
 // no further fault is injected, for a limited time, and the quiet time of every nemesis is
@@ -25,7 +25,7 @@ func (r *respite) invoked(now time.Duration) {
 
 // since returns the time from which faults are postponed, and whether they are at now.
 func (r *respite) since(now time.Duration) (from time.Duration, waits bool) {
-	from = r.asked + RespiteAfter
+	from = r.asked + respiteAfter
 	return from, r.asking && r.most > 0 && now >= from && now < from+r.most
 }
 
