@@ -45,6 +45,9 @@ func hostTree(target fallacy.Image) (*tree, error) {
 			return nil, err
 		}
 		files, err := l.closure(end)
+		if errors.Is(err, errNoELF) && name != target.Programs[0] { // a script without a first line, which a shell reads
+			files, err = []string{end}, nil
+		}
 		if err != nil {
 			return nil, fmt.Errorf("pack %s, as it is installed here: %w", name, err)
 		}

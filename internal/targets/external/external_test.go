@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -122,6 +123,9 @@ func TestPlaceholdersAndFiles(t *testing.T) {
 	}
 	if im := made.(fallacy.Images).Image(); im.Name != "kv:1" || im.Programs[0] != "kv" {
 		t.Errorf("got %+v", im)
+	}
+	if programs, files := installed([]string{"sh", "no-such-program", "/etc/passwd", "/etc", "/no/file", "sh|ls", "${HOME}/x"}); !slices.Equal(programs, []string{"sh"}) || !slices.Equal(files, []string{"/etc/passwd"}) {
+		t.Errorf("of what a node needs, %v and %v are packed", programs, files)
 	}
 	if _, leads := made.(fallacy.Primaries); leads || f.Workload != "set" {
 		t.Errorf("leads: %v, workload %s", leads, f.Workload)

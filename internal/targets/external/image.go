@@ -3,6 +3,7 @@ package external
 import (
 	"cmp"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,13 +13,13 @@ import (
 	"github.com/fallacy-dev/fallacy/internal/companion"
 )
 
-// Image returns the source of the programs: what the description names, the programs that
+// Image returns the source of the programs: what the description names, what nodes need, the programs that
 // argv begins with, and the interpreters of scripts among the copied files.
 func (t *target) Image() fallacy.Image {
 	im := fallacy.Image{Name: cmp.Or(t.File.Image, t.Record.Image), Only: t.File.Image != "", Programs: slices.Clone(t.Install.Programs), Files: t.Install.paths()}
 	add := func(name string) {
-		installed := filepath.Base(name) == name || filepath.IsAbs(name)
-		if installed && !strings.ContainsAny(name, "{ ") && !slices.Contains(im.Programs, name) {
+		here := filepath.Base(name) == name || filepath.IsAbs(name)
+		if here && !strings.ContainsAny(name, "{ ") && !slices.Contains(im.Programs, name) {
 			im.Programs = append(im.Programs, name)
 		}
 	}
@@ -29,6 +30,15 @@ func (t *target) Image() fallacy.Image {
 		}
 		if len(node.Needs) > 0 {
 			add("sh")
+		}
+		programs, files := installed(node.Needs)
+		for _, name := range programs {
+			add(name)
+		}
+		for _, path := range files {
+			if !slices.Contains(im.Files, path) {
+				im.Files = append(im.Files, path)
+			}
 		}
 		for _, argv := range node.Before {
 			if len(argv) > 0 {
@@ -55,6 +65,21 @@ func (t *target) Image() fallacy.Image {
 		im.Name, im.Only = t.roles[0].Image, true
 	}
 	return im
+}
+
+// installed returns those of a node's needs that are programs in PATH here, or regular files. Directories and alternatives
+// may be large or unused: the description lists them in install if they are to be packed.
+func installed(needs []string) (programs, files []string) {
+	for _, need := range needs {
+		if filepath.IsAbs(need) {
+			if info, err := os.Stat(need); err == nil && info.Mode().IsRegular() {
+				files = append(files, need)
+			}
+		} else if _, err := exec.LookPath(need); err == nil {
+			programs = append(programs, need)
+		}
+	}
+	return programs, files
 }
 
 // Companion returns the name of the program of the module extras that its clients run; "" if there is none.

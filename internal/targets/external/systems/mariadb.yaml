@@ -11,7 +11,7 @@ doc: |
   another one has acknowledged: reads are stale without any fault, and the workload register finds that. With --topology
   galera-synced, which sets wsrep_sync_wait, a node first applies what it has received, and nothing is found.
 
-  In containers Galera needs an image that has it, such as the official one. fallacy run galera is short for this topology.
+  fallacy run galera is short for this topology.
 record:
   package: "Debian: mariadb-server, and galera-4 for a cluster"
   own: mariadbd and mariadb-install-db in PATH
@@ -55,7 +55,9 @@ x-galera: &galera
   one_address: true
   start_timeout: 120s
   node:
-    needs: [mariadbd, mariadb-install-db, /usr/lib/galera/libgalera_smm.so]
+    # From bash on: for the script that copies a node's data to another one.
+    needs: [mariadbd, mariadb-install-db, /usr/lib/galera/libgalera_smm.so, cp, touch, tail, bash, wsrep_sst_rsync, wsrep_sst_common, rsync, lsof, ps,
+      awk, grep, find, xargs, cut, head, sleep, date, mktemp, nproc, mv, ls, wc, sync, readlink, tar, /usr/bin/env]
     user: unprivileged # rsync, which copies a node's data to another one, gives up root's rights
     before:
       - - sh
@@ -76,11 +78,11 @@ x-galera: &galera
         seqno:   0
         safe_to_bootstrap: 0
       gvwstate.dat: |
-        my_uuid: {{printf "fa11acb0-0000-11f1-8000-%012d" .Index}}
+        my_uuid: {{printf "fa11ac%02d-0000-11f1-8000-%012d" .Index .Index}}
         #vwbeg
         view_id: 3 fa11acb0-0000-11f1-8000-000000000001 1
         bootstrap: 0
-        {{range .Nodes}}member: {{printf "fa11acb0-0000-11f1-8000-%012d" .Index}} 0
+        {{range .Nodes}}member: {{printf "fa11ac%02d-0000-11f1-8000-%012d" .Index .Index}} 0
         {{end}}#vwend
       start.sh: |
         server() {
