@@ -87,7 +87,9 @@ type program struct {
 // follow searches for programs without the clock and adopts those that are old enough. It
 // reports whether there are younger ones. Errors are kept for Verify.
 func (c *Clock) follow() (unsettled bool) {
-	c.loose, c.looked = nil, time.Now()
+	c.loose = nil
+	now := time.Now()
+	defer func() { c.looked = time.Now() }() // among thousands of processes the search itself takes longer than settledAfter
 	if c.pid == 0 {
 		return false
 	}
@@ -96,7 +98,7 @@ func (c *Clock) follow() (unsettled bool) {
 		c.loose = fmt.Errorf("look for the process's programs: %w", err)
 		return false
 	}
-	next, now := make(map[string]program), c.looked
+	next := make(map[string]program)
 	for _, s := range found {
 		p, known := c.strangers[s.id]
 		switch {
