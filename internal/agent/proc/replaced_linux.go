@@ -67,6 +67,9 @@ func listeners(c *crew, ports []uint16, last map[uint16]holders) map[uint16]hold
 	}
 	now, fresh := make(map[uint16]holders), make(map[string]holders)
 	for _, table := range []string{"tcp", "tcp6"} {
+		if len(now) == len(ports) { // even an empty table takes the kernel a search of all connections
+			break
+		}
 		for _, one := range entries(fmt.Sprintf("/proc/%d/net/%s", members[0].pid, table), listening) {
 			port := one.Local.Port()
 			if !slices.Contains(ports, port) {

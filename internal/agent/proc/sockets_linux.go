@@ -1,6 +1,7 @@
 package proc
 
 import (
+	"bufio"
 	"encoding/hex"
 	"fmt"
 	"net/netip"
@@ -93,11 +94,22 @@ type entry struct {
 // entries returns those of a table's sockets that are in a state.
 func entries(table, state string) (found []entry) {
 	const local, remote, is, inode = 1, 2, 3, 9
-	text, _ := os.ReadFile(table) // empty for a process that has ended
-	for line := range strings.Lines(string(text)) {
-		f := strings.Fields(line)
-		if len(f) > inode && f[is] == state {
+	file, err := os.Open(table)
+	if err != nil { // the process has ended
+		return nil
+	}
+	defer file.Close()
+	lines := bufio.NewScanner(file)
+	if state == listening {
+		// The kernel lists listeners first, and takes milliseconds for the rest: it is asked for little at a time.
+		lines.Buffer(make([]byte, 256), bufio.MaxScanTokenSize)
+	}
+	for lines.Scan(); lines.Scan(); { // the first line names the columns
+		switch f := strings.Fields(lines.Text()); {
+		case len(f) > inode && f[is] == state:
 			found = append(found, entry{Socket{endpoint(f[local]), endpoint(f[remote])}, f[inode]})
+		case state == listening:
+			return found
 		}
 	}
 	return found
