@@ -19,9 +19,13 @@ const updateCommand = "go test ./cmd -run Catalogue -update"
 // TestCatalogueIsFresh checks that the generated pages in docs match the manual pages.
 func TestCatalogueIsFresh(t *testing.T) {
 	c := Builtin()
+	outcomes, err := os.ReadFile("../internal/figures/claims.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for name, text := range map[string]string{
 		"catalogue.md": catalogueMarkdown(c),
-		"systems.md":   systemsMarkdown(c.everyTarget()),
+		"systems.md":   systemsMarkdown(c.everyTarget(), string(outcomes)),
 		"workloads.md": workloadsMarkdown(c.Workloads),
 		"protocols.md": protocolsMarkdown(),
 		"faults.md":    faultsMarkdown(),

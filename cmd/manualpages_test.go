@@ -57,13 +57,15 @@ func catalogueMarkdown(c Catalogue) string {
 	return b.String()
 }
 
-func systemsMarkdown(all []*fallacy.TargetKind) string {
+func systemsMarkdown(all []*fallacy.TargetKind, outcomes string) string {
 	var b strings.Builder
 	b.WriteString(ticks(`# Systems
 
 'fallacy run NAME' runs a system from what is installed, or with '--on docker' from its official image, which Docker pulls if it is missing.
 Only installed versions were tried: the descriptions follow the documentation of the images. Plans are files of this repository.
-[The track record](track-record.md) says how often each finding shows.
+
+The result of a claim is "held" if its run is valid, and else the anomalies that it shows. "In" counts the seeds from 1 on that had this result, on two virtual
+processors: 'go run ./internal/figures claims' measures it. [The track record](track-record.md) has further findings.
 
 | system | default | installed by | another version | official image | tried |
 |---|---|---|---|---|---|
@@ -84,13 +86,31 @@ Only installed versions were tried: the descriptions follow the documentation of
 			fmt.Fprintf(&b, "- `--topology %s` (%s): %s.\n", one.Name, defaultsOf(kind, one), one.Doc)
 		}
 		if len(kind.Record.Promises) > 0 {
-			b.WriteString("\n| claim | `fallacy run …` | result |\n|---|---|---|\n")
+			b.WriteString("\n| claim | `fallacy run …` | result | in |\n|---|---|---|---|\n")
 		}
 		for _, p := range kind.Record.Promises {
-			fmt.Fprintf(&b, "| [%s](%s) | `%s` | %s |\n", p.Says, p.Source, p.Run, cmp.Or(p.Shows, "held"))
+			fmt.Fprintf(&b, "| [%s](%s) | `%s` | %s | %s |\n", p.Says, p.Source, p.Run, cmp.Or(p.Shows, "held"), counted(outcomes, p.Run))
 		}
 	}
 	return b.String()
+}
+
+// counted returns how many seeds of a command were as expected, and what the others were, by the outcomes that internal/figures has saved.
+func counted(outcomes, command string) string {
+	for line := range strings.Lines(outcomes) {
+		seeds, ok := strings.CutSuffix(line, "\t"+command+"\n")
+		if !ok {
+			continue
+		}
+		text := fmt.Sprintf("%d of %d", strings.Count(seeds, "expected"), len(strings.Fields(seeds)))
+		for _, other := range []string{"valid", "invalid", "unknown", "trouble"} {
+			if n := strings.Count(" "+seeds, " "+other); n > 0 {
+				text += fmt.Sprintf(", %d %s", n, other)
+			}
+		}
+		return text
+	}
+	return "not counted"
 }
 
 // defaultsOf returns the number of nodes, the workload and the model of a topology.

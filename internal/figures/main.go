@@ -1,10 +1,15 @@
-// Figures measures runs and hunts on this machine, and writes the rows of the tables in docs/hunting.md and docs/simulated-machine.md.
+// Figures measures runs and hunts on this machine, and writes the rows of the tables in docs.
 //
 //	go run ./internal/figures bugs                  how soon planted bugs are found, and what is left of them
 //	go run ./internal/figures seeds kafka/stream    seeds in a minute of processor time
 //	go run ./internal/figures cost                  simulated runs beside real ones; the machine has to be idle
+//	go run ./internal/figures claims kafka          how many seeds of each command in docs/systems.md end as it says
+//	go run ./internal/figures hunts postgres        goes on with the hunts of safe settings, and adds to their rows
 //
 // Without names it measures every row of the table. It runs the fallacy that is in PATH.
+//
+// Claims take hours, so those that are in claims.txt are not measured again: remove their lines first. Afterwards
+// "go test ./cmd -run Catalogue -update" writes the page.
 package main
 
 import (
@@ -26,6 +31,8 @@ const page = "docs/hunting.md"
 
 func main() {
 	seeds := flag.Int("seeds", 12, "seeds that each hunt of the table seeds tries")
+	cores := flag.Int("cores", 1, "claims that are measured at a time")
+	span := flag.Duration("for", 10*time.Minute, "how long each hunt of the table hunts goes on")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -37,8 +44,12 @@ func main() {
 		err = update(page, "| system |", flag.Args()[1:], func(name string) (string, error) { return countSeeds(ctx, name, *seeds) })
 	case "cost":
 		err = update("docs/simulated-machine.md", "| run |", flag.Args()[1:], func(name string) (string, error) { return compareCost(ctx, name) })
+	case "claims":
+		err = countClaims(ctx, flag.Args()[1:], *cores)
+	case "hunts":
+		err = update(recordPage, huntsHead, flag.Args()[1:], func(name string) (string, error) { return huntOn(ctx, name, *span) })
 	default:
-		err = errors.New("usage: go run ./internal/figures [-seeds N] bugs|seeds|cost [NAME...]")
+		err = errors.New("usage: go run ./internal/figures [-seeds N] [-cores N] [-for TIME] bugs|seeds|cost|claims|hunts [NAME...]")
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "figures:", err)
@@ -85,7 +96,12 @@ func runHunt(ctx context.Context, args ...string) (s hunt.Summary, tried []hunt.
 		return s, nil, err
 	}
 	defer os.RemoveAll(temp)
-	cmd := exec.CommandContext(ctx, "fallacy", append([]string{"hunt", "--cores=1", "--json", "--runs", temp}, args...)...)
+	return huntIn(ctx, temp, args...)
+}
+
+// huntIn is runHunt with a directory that the hunt is kept in.
+func huntIn(ctx context.Context, dir string, args ...string) (s hunt.Summary, tried []hunt.Tried, err error) {
+	cmd := exec.CommandContext(ctx, "fallacy", append([]string{"hunt", "--cores=1", "--json", "--runs", dir}, args...)...)
 	cmd.Stderr, cmd.Cancel = os.Stderr, nil // it gets Ctrl-C itself
 	out, err := cmd.Output()
 	if json.Unmarshal(out, &s) != nil || s.Seeds == 0 || s.Interrupted {

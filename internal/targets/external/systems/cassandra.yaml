@@ -19,10 +19,10 @@ record:
   promises:
     - says: lightweight transactions are linearizable
       source: https://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_ltwt_transaction_c.html
-      run: cassandra --faults clock --time 20s --fault-time 4s --quiet-time 2s --rate 50 --op-timeout 3s --recovery 120s
+      run: cassandra --on sim --faults clock --time 4s --quiet-time 300ms --fault-time 500ms --op-timeout 3s --rate 50 --recovery 120s
     - says: consistency can be tuned to be strong in the sense of CAP
       source: https://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_tunable_consistency_c.html
-      run: cassandra --bug plain --faults clock --time 20s --fault-time 4s --quiet-time 2s --rate 50 --op-timeout 3s --recovery 120s
+      run: cassandra --bug plain --on sim --faults clock --time 4s --quiet-time 300ms --fault-time 500ms --op-timeout 3s --rate 50 --recovery 120s
       shows: nonlinearizable
 workload: register
 nodes: 3
