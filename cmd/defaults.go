@@ -37,10 +37,12 @@ func (t *prepared) applyDefaults() {
 		t.Faults = usualFaults(t.On)
 		if target, ok := t.target.(oneAddress); ok && target.HasOneAddress() && t.On == "local" {
 			t.Faults = strings.TrimPrefix(t.Faults, "partition,")
-			t.usual = "using --on local without partitions, as these nodes bypass fallacy's links there: --on sim and --on docker can cut them"
+			t.usual = withoutPartitions
 		}
 	}
 }
+
+const withoutPartitions = "using --on local without partitions, as these nodes bypass fallacy's links there: --on sim and --on docker can cut them"
 
 // oneAddress is a target whose nodes may tell each other one address. On one host that is none of fallacy's links, so
 // that a partition would have no effect.

@@ -295,6 +295,9 @@ func (s *suiteRequest) runner(f *suite.File, dir *suite.Dir, p *progress) *suite
 			if err != nil {
 				return suite.Result{}, err
 			}
+			if t.usual == withoutPartitions {
+				p.say("%s: %s", c.Title(), t.usual)
+			}
 			run, path, err := t.run(ctx, nil)
 			result := resultOf(run, path)
 			result.Again = t.command()
