@@ -34,6 +34,7 @@ type process struct {
 	copied      bool           // the real kernel takes another process for its parent
 	vforkParent *thread        // waits in the real kernel until this process has executed its program, or ended
 	zombies     []zombie       // children that have ended and were not waited for
+	remains     int            // children that have ended, and that the real kernel may still keep
 	deathSignal syscall.Signal // that it wants when its parent ends; 0: none
 
 	// Its program.
@@ -145,6 +146,9 @@ func cloneCall(m *Machine, t *thread, a args) {
 	}
 	if m.isCrowded(t.p.host) {
 		t.ret = eagain
+		return
+	}
+	if !m.clearRemains(t) {
 		return
 	}
 	tid, over := m.birth(t, flags)
@@ -304,6 +308,7 @@ func (m *Machine) end(p *process, status int) {
 	if p.parent != nil && !p.parent.dead {
 		z := zombie{p.id, p.group, status}
 		p.parent.zombies = append(p.parent.zombies, z)
+		p.parent.remains++
 		if p.copied {
 			_ = syscall.Kill(p.parent.pid, syscall.SIGCHLD) // the kernel knows another parent
 		}

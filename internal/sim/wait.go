@@ -6,6 +6,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"syscall"
+
+	"github.com/fallacy-dev/fallacy/internal/sim/internal/ptrace"
 )
 
 const waitNoHang = 1
@@ -25,6 +27,27 @@ func (m *Machine) reap(p *process, want int, stay bool) (z zombie, none bool) {
 		}
 	}
 	return z, !slices.ContainsFunc(m.procs, func(q *process) bool { return q.parent == p && fits(q.id, q.group) })
+}
+
+// remainsMost is how many ended children of a process the real kernel keeps before they are cleared away.
+const remainsMost = 32
+
+// clearRemains has a thread that is about to start another wait for its real children, which its own calls never do: a long
+// run would use up the real machine's process numbers. It reports whether the thread stands before its call again.
+func (m *Machine) clearRemains(t *thread) bool {
+	// A signal would arrive between two calls, and the thread can keep only one for later.
+	if t.p.remains < remainsMost || t.signal != 0 || t.pending()&^signalsOf(t.tid, "SigBlk") != 0 {
+		return true
+	}
+	t.toFullStop()
+	call := t.regs
+	for m.inject(t, syscall.SYS_WAIT4, ^uint64(0), 0, waitNoHang|ptrace.WaitAll) > 0 {
+	}
+	if t.p.remains = 0; !t.enter() {
+		return false
+	}
+	t.regs = call
+	return true
 }
 
 // wait4 waits for a child that has ended.
