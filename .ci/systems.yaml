@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/suite.schema.json
 # The built-in systems for real: with their safe settings, and with those that are known to fail. .ci/run installs them.
 #
-# Another build of fallacy has other histories, so a finding is here only if its faults force it. Those that take
-# a race are in docs/track-record.md. All are simulated, where a busy machine changes no verdict: those that need
+# Another build of fallacy has other histories, so a finding is here only if nearly every seed shows it. The
+# others are in docs/track-record.md. All are simulated, where a busy machine changes no verdict: those that need
 # containers are in suite.yaml. The longest come first.
 name: systems
 parallel: 2
@@ -34,6 +34,7 @@ tests:
   - {name: zookeeper no-sync, target: zookeeper, bug: no-sync, faults: "partition:isolate", time: 5s, quiet-time: 400ms, fault-time: 200ms, rate: 200, concurrency: 15, expect: invalid, anomalies: nonlinearizable}
   - {name: zookeeper watch, target: zookeeper, workload: watch, faults: partition, time: 8s}
   - {name: zookeeper watch apart, target: zookeeper, workload: watch, nodes: 2, bug: apart, faults: none, time: 1s, expect: invalid, anomalies: [wrong event, not reliable]}
+  - {name: postgres standby, target: postgres, topology: standby, faults: none, races: ProcArrayEndTransaction, concurrency: 16, rate: 600, time: 5s, expect: invalid, anomalies: nonmonotonic}
   - {name: postgres cached, target: postgres, topology: cached, faults: "reset:cache", time: 8s, quiet-time: 200ms, fault-time: 100ms, rate: 100}
   - {name: postgres cached-carelessly, target: postgres, topology: cached-carelessly, faults: "reset:cache", time: 8s, quiet-time: 200ms, fault-time: 100ms, rate: 100, expect: invalid, anomalies: nonlinearizable}
   - {name: nats, target: nats, workload: queue, nodes: 1, faults: kill, time: 8s}

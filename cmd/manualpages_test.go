@@ -65,7 +65,7 @@ func systemsMarkdown(all []*fallacy.TargetKind, outcomes string) string {
 Only installed versions were tried: the descriptions follow the documentation of the images. Plans are files of this repository.
 
 The result of a claim is "held" if its run is valid, and else the anomalies that it shows. "In" counts the seeds from 1 on that had this result, on two virtual
-processors: 'go run ./internal/figures claims' measures it. [The track record](track-record.md) has further findings.
+processors, with the builds of Debian where it has any: 'go run ./internal/figures claims' measures it. [The track record](track-record.md) has further findings.
 
 | system | default | installed by | another version | official image | tried |
 |---|---|---|---|---|---|

@@ -17,7 +17,7 @@ var Kind = &fallacy.TargetKind{Name: "etcd", Doc: manual, New: newTarget, Record
 const officialImage = "gcr.io/etcd-development/etcd:v3.6.12"
 
 var record = fallacy.Record{
-	Image: officialImage, Package: "Debian: etcd-server", Own: "etcd in PATH, or --binary", Versions: []string{"3.5.2", "3.7.3"},
+	Image: officialImage, Package: "Debian: etcd-server", Own: "etcd in PATH, or --binary", Versions: []string{"3.4.23", "3.5.2", "3.7.3"},
 	Promises: []fallacy.Promise{
 		{
 			Says: "operations on keys are strictly serializable", Source: "https://etcd.io/docs/v3.6/learning/api_guarantees/",

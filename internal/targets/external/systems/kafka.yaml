@@ -38,7 +38,7 @@ record:
       shows: lost, inconsistent offset
     - says: flush.messages says after how many records a log is synced
       source: https://kafka.apache.org/23/generated/topic_config.html
-      run: kafka --bug synced --on sim --faults power:all --time 4s --quiet-time 3s --fault-time 300ms --rate 20 --recovery 90s
+      run: kafka --bug synced --on sim --faults power:all --time 5s --rate 20 --recovery 90s
     - says: with read_committed nobody reads what was aborted
       source: https://kafka.apache.org/42/design/design/#message-delivery-semantics
       run: kafka --bug transactions --on sim --faults partition:leader --time 14s --quiet-time 3s --fault-time 8s --op-timeout 2s --rate 20 --recovery 120s

@@ -23,7 +23,7 @@ record:
       shows: lost
     - says: "with sync_interval: always every message is synced first"
       source: https://docs.nats.io/nats-concepts/jetstream
-      run: nats/set --topology synced --on sim --binary ./nats-server --faults power:all --time 20s --quiet-time 8s --fault-time 1s
+      run: nats/set --topology synced --on sim --binary ./nats-server --faults power:all --time 12s --rate 100 --recovery 60s
     - says: before version 2.10.23 a new stream may vanish when all servers are killed, as Jepsen reports
       source: https://jepsen.io/analyses/nats-2.12.1
       run: nats/set --on sim --binary ./nats-server --faults kill:all --time 60s --quiet-time 40s --fault-time 500ms --rate 5 --recovery 90s
