@@ -39,8 +39,8 @@ type Options struct {
 	// Longer has the workload go on until that time, after it was the same as without. 0: it ends when the test says so.
 	Longer time.Duration
 
-	// AwaitNodes has faults wait while a node that has served does not, and the workload last that much longer: in all for at
-	// most four times the test's Recovery. Faults without a schedule do not wait.
+	// AwaitNodes has faults wait while a node that has served does not, and the workload last that much longer: for at most
+	// twice the test's Recovery at a time, and four times in all. Faults without a schedule do not wait.
 	AwaitNodes bool
 
 	// Prolonged is called with the new end of the workload under faults whenever that has moved; may be nil.

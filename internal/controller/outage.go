@@ -12,6 +12,7 @@ import (
 const (
 	outageLeast = 2 * time.Second
 	outageGrace = time.Second
+	outageMost  = 2 // times the recovery time, after which a node is not expected back
 )
 
 // outages keeps track of nodes that have stopped serving, for [Options.AwaitNodes].
@@ -25,8 +26,9 @@ type outages struct {
 
 // outage is the time since a node was first asked after its last success.
 type outage struct {
-	since time.Duration
-	asked bool
+	since  time.Duration
+	asked  bool
+	waited time.Duration // by faults
 }
 
 // span is the time for which a fault was in force.
@@ -46,7 +48,7 @@ func (o *outages) note(op fallacy.Op) {
 	case op.Type == fallacy.OK && n == nil:
 		o.nodes[op.Node] = &outage{}
 	case op.Type == fallacy.OK:
-		n.asked = false
+		*n = outage{}
 	case op.Type == fallacy.Invoke && n != nil && !n.asked:
 		n.since, n.asked = op.Time, true
 	}
@@ -106,9 +108,10 @@ func (r *run) awaitNodes(now time.Duration) {
 	if r.test.Time += wait; r.opts.Prolonged != nil {
 		r.opts.Prolonged(r.test.Time)
 	}
-	switch {
-	case o.left == 0:
-		r.opts.Note(fmt.Sprintf("%s does not serve, and faults wait no longer: they have for %d times --recovery", node, respites))
+	switch o.nodes[node].waited += wait; {
+	case o.left == 0 || o.nodes[node].waited >= outageMost*r.test.Recovery:
+		delete(o.nodes, node)
+		r.opts.Note(fmt.Sprintf("%s does not serve, and faults wait no longer: a longer --recovery gives it more time", node))
 	case o.awaited == "":
 		r.opts.Note(fmt.Sprintf("faults wait until %s serves again, and the run lasts that much longer", node))
 	}

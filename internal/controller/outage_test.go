@@ -52,7 +52,7 @@ func TestFaultsWaitForNodes(t *testing.T) {
 		{"a slow node", time.Second, 10 * time.Second, true, false, length + 24*time.Second, length + 60*time.Second},
 		{"unless it is asked for", time.Second, 10 * time.Second, false, true, length, length},
 		{"a quick node under long faults", 4 * time.Second, 500 * time.Millisecond, true, false, length, length},
-		{"one that stays down", time.Second, time.Minute * 30, true, true, length + respites*recovery, length + respites*recovery},
+		{"one that stays down", time.Second, time.Minute * 30, true, true, length + outageMost*recovery, length + outageMost*recovery + time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
