@@ -53,14 +53,16 @@ func TestCommitsAreSentOnce(t *testing.T) {
 	n := primary(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	appends := fallacy.Txn(fallacy.MicroOp{F: "append", Key: fallacy.String("x"), Value: fallacy.Int(1)})
-	if _, err := n.txn(ctx, appends); err != nil {
-		t.Fatal(err)
-	}
 	for name, how := range map[string]bson.E{
 		"an error that is worth another try":    {Key: "errorCode", Value: 11602},
 		"the connection ends without an answer": {Key: "closeConnection", Value: true},
 	} {
+		// Each has its own key, which a transaction that is neither committed nor aborted holds for a minute.
+		key := fallacy.String(name)
+		appends := fallacy.Txn(fallacy.MicroOp{F: "append", Key: key, Value: fallacy.Int(1)})
+		if _, err := n.txn(ctx, appends); err != nil {
+			t.Fatal(err)
+		}
 		fail := bson.D{{Key: "configureFailPoint", Value: "failCommand"}, {Key: "mode", Value: bson.D{{Key: "times", Value: 1}}},
 			{Key: "data", Value: bson.D{{Key: "failCommands", Value: bson.A{"commitTransaction"}}, how}}}
 		if err := n.command(ctx, "admin", fail, new(bson.D)); err != nil {
@@ -69,9 +71,9 @@ func TestCommitsAreSentOnce(t *testing.T) {
 		if _, err := n.txn(ctx, appends); err == nil || errors.Is(err, fallacy.ErrFailed) {
 			t.Errorf("%s: got %v, want an unknown outcome", name, err)
 		}
-	}
-	done, err := n.txn(ctx, fallacy.Txn(fallacy.MicroOp{F: "r", Key: fallacy.String("x")}))
-	if want := fallacy.Txn(fallacy.MicroOp{F: "r", Key: fallacy.String("x"), Value: fallacy.Ints(1)}); err != nil || !done.Equal(want) {
-		t.Errorf("got %v, %v, want %v", done, err, want)
+		done, err := n.txn(ctx, fallacy.Txn(fallacy.MicroOp{F: "r", Key: key}))
+		if want := fallacy.Txn(fallacy.MicroOp{F: "r", Key: key, Value: fallacy.Ints(1)}); err != nil || !done.Equal(want) {
+			t.Errorf("%s: got %v, %v, want %v", name, done, err, want)
+		}
 	}
 }
