@@ -7,6 +7,9 @@ doc: |
 
   Transactions run at serializable. MariaDB's repeatable read loses updates, as its snapshots are only read from.
 
+  InnoDB shows a commit to others before its log is synced. A power cut may then take what somebody has read, though nothing that
+  was acknowledged to its writer: hunts find that as incompatible-order, in a rare seed.
+
   With --topology galera (Debian: galera-4) three nodes replicate each other's transactions. A node has received, and not yet applied, what
   another one has acknowledged: reads are stale without any fault, and the workload register finds that. With --topology
   galera-synced, which sets wsrep_sync_wait, a node first applies what it has received, and nothing is found.

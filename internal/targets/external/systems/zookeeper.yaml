@@ -77,8 +77,9 @@ node:
         <root level="INFO"><appender-ref ref="OUT"/></root>
       </configuration>
   argv: [sh, start.sh]
-  # Not that of a SyncThread: a follower whose leader is gone may end it with a null pointer, and begins anew.
-  crash: ["Severe unrecoverable error, from thread : [^S]", "Unexpected exception, exiting abnormally", "Unable to load database on disk", "java.lang.OutOfMemoryError"]
+  # Not that of a SyncThread or a FollowerRequestProcessor: a follower whose leader is gone may end them with a null pointer or
+  # a closed socket, and begins anew.
+  crash: ["Severe unrecoverable error, from thread : [^SF]", "Unexpected exception, exiting abnormally", "Unable to load database on disk", "java.lang.OutOfMemoryError"]
   leads: ["LEADING - LEADER ELECTION TOOK"]
   follows: ["FOLLOWING - LEADER ELECTION TOOK", " - LOOKING$"]
 leader: {exec: &srvr [bash, -c, 'exec 3<>/dev/tcp/$0/$1; echo srvr >&3; cat <&3', "{{host .Listen.client}}", "{{port .Listen.client}}"], match: "Mode: (leader|standalone)"}
