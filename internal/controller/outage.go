@@ -21,7 +21,6 @@ type outages struct {
 	nodes   map[string]*outage // those that have served
 	faults  map[string]span    // by nemesis: its last fault
 	counted time.Duration      // the wait until then has been added to the run
-	awaited string             // the node that the user was last told of
 }
 
 // outage is the time since a node was first asked after its last success.
@@ -92,28 +91,29 @@ func (r *run) noteOutage(op fallacy.Op) {
 // awaitNodes holds back faults while a node has an outage, and prolongs the workload by that time.
 func (r *run) awaitNodes(now time.Duration) {
 	o := &r.outages
+	waiting := r.sched.Postponed
 	r.sched.Postponed = false
 	if o.left == 0 || r.sched.Until <= o.counted {
 		return
 	}
 	node, from := o.longest(r.front, now)
 	if from = max(from, o.counted); node == "" || from >= r.sched.Until {
-		o.awaited = ""
 		return
 	}
 	wait := min(now-from, o.left)
 	o.left, o.counted = o.left-wait, now
 	r.sched.Suspend(now, wait)
 	r.sched.Postponed = o.left > 0
-	if r.test.Time += wait; r.opts.Prolonged != nil {
+	r.test.Time += wait
+	if r.opts.Prolonged != nil {
 		r.opts.Prolonged(r.test.Time)
 	}
-	switch o.nodes[node].waited += wait; {
+	o.nodes[node].waited += wait
+	switch {
 	case o.left == 0 || o.nodes[node].waited >= outageMost*r.test.Recovery:
 		delete(o.nodes, node)
 		r.opts.Note(fmt.Sprintf("%s does not serve, and faults wait no longer: a longer --recovery gives it more time", node))
-	case o.awaited == "":
+	case !waiting:
 		r.opts.Note(fmt.Sprintf("faults wait until %s serves again, and the run lasts that much longer", node))
 	}
-	o.awaited = node
 }
