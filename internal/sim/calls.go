@@ -79,7 +79,7 @@ var calls = [...]call{
 	syscall.SYS_WAIT4:              {name: "wait4", args: 4, do: wait4},
 	syscall.SYS_WAITID:             {name: "waitid", args: 5, do: waitid},
 	syscall.SYS_GETPID:             {name: "getpid", args: 0, do: getpid, inside: true},
-	syscall.SYS_GETTID:             {name: "gettid", args: 0, do: gettid},
+	syscall.SYS_GETTID:             {name: "gettid", args: 0, do: gettid, inside: true},
 	syscall.SYS_GETPPID:            {name: "getppid", args: 0, do: getppid},
 	syscall.SYS_GETPGRP:            {name: "getpgrp", args: 0, do: getpgid},
 	syscall.SYS_GETPGID:            {name: "getpgid", args: 1, do: getpgid},

@@ -69,7 +69,7 @@ type board struct {
 	light          uint64 // 1: it has stopped lightly
 	locks          int64  // mutexes that it may still take in this turn
 	unlisted       uint64 // threads of its process that wait at futexes, and found no room in fastProcess.waits
-	id             int64  // of its process
+	id, thread     int64  // the numbers of its process and of itself
 }
 
 // fastProcess is what is shared of a process.
@@ -251,7 +251,7 @@ func (m *Machine) allow(t *thread, horizon, budget int64) {
 	}
 	horizon = min(horizon, t.p.host.skew.flips(*m.clock.now))
 	f.horizon, f.budget, f.process, f.light = horizon, budget, uint64(t.p.sharedAt), 0
-	f.locks, f.unlisted, f.id = locksMost, uint64(t.p.unlisted), int64(t.p.id)
+	f.locks, f.unlisted, f.id, f.thread = locksMost, uint64(t.p.unlisted), int64(t.p.id), int64(t.id)
 }
 
 // replayLog catches up with what a thread has done by itself.
@@ -280,7 +280,8 @@ func (m *Machine) replayLog(t *thread) {
 				m.fast.touch(file)
 				log = log[8:]
 			}
-		case e.nr == syscall.SYS_GETPID, e.nr == syscall.SYS_SCHED_YIELD, e.nr == syscall.SYS_POLL, e.nr == syscall.SYS_READ && (file == nil || file.real()):
+		case e.nr == syscall.SYS_GETPID, e.nr == syscall.SYS_GETTID, e.nr == syscall.SYS_SCHED_YIELD, e.nr == syscall.SYS_POLL,
+			e.nr == syscall.SYS_READ && (file == nil || file.real()):
 		case e.nr == sysTimerfdSettime:
 			m.setTimer(t, file, e.a[1], log)
 			log = log[timerSize:]

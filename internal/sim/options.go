@@ -125,9 +125,9 @@ type Mount struct {
 // all threads wait for each other then. Java compiles before it continues, and not beside, and keeps no files in /tmp.
 var Environment = []string{"GOGC=400", "JAVA_TOOL_OPTIONS=-Xbatch -XX:-UsePerfData " + compileLater}
 
-// compileLater has Java compile a method after twenty times as many calls as usual. With -Xbatch each compilation takes several
-// stops: two thirds of all when Kafka starts. Java 8 does not know CompileThresholdScaling, which would say the same.
-const compileLater = "-XX:Tier3InvocationThreshold=4000 -XX:Tier3MinInvocationThreshold=2000 -XX:Tier3CompileThreshold=40000"
+// compileLater has Java compile a method after five times as many calls as usual, and a loop sooner. With -Xbatch each compilation
+// takes several stops; with twenty times as many, half of Kafka's start is spent in the interpreter. Java 8 does not know CompileThresholdScaling, which would say the same.
+const compileLater = "-XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000 -XX:Tier3BackEdgeThreshold=10000"
 
 // Epoch is what clocks say at the beginning unless [Options] say otherwise. It is the
 // same in every run, as servers draw numbers from the date.

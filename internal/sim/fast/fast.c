@@ -17,7 +17,7 @@ struct board { // as in fastpath.go
 	u64 word_at, word, span_at, span[2];
 	u64 out_at, out_size, light;
 	s64 locks;
-	u64 unlisted, id;
+	u64 unlisted, id, thread;
 };
 
 struct process {
@@ -505,7 +505,6 @@ __attribute__((used)) static int answer(u64 *r)
 	case 49: // bind
 	case 50: // listen
 	case 99: // sysinfo
-	case 186: // gettid
 	case 204: // sched_getaffinity
 	case 216: // what package guest asks
 	case 318: // getrandom
@@ -528,6 +527,8 @@ __attribute__((used)) static int answer(u64 *r)
 		return done(b, r, 0, (void *)r[3], 32);
 	case 39: // getpid
 		return may ? done(b, r, b->id, 0, 0) : LIGHT;
+	case 186: // gettid, which Java's compiler calls a dozen times for each method
+		return may ? done(b, r, b->thread, 0, 0) : LIGHT;
 	case 7: // poll
 		return may && do_ready(b, r) ? ANSWERED : LIGHT;
 	case 16: // ioctl
