@@ -43,6 +43,7 @@ var asLinux = []struct{ name, want string }{
 	{"connect-again", "EINPROGRESS ECONNREFUSED EINPROGRESS ECONNABORTED EINPROGRESS ECONNREFUSED EALREADY\n"},
 	{"gather", "6 6 4 4 cdef\n"},
 	{"tables", "0 1 1 1\n"},
+	{"whose-socket", "1 1\n"},
 	{"linger", "ECONNRESET\n"},
 	{"options", "1 6 1 1 1\n"},
 	{"datagrams", "2 6 6 1 6 EAGAIN ECONNREFUSED ok\n"},

@@ -195,7 +195,7 @@ func readlink(m *Machine, t *thread, a args) {
 	if t.p.host.root != nil {
 		what = t.places[0].seen
 	}
-	if f := t.named(what); f != nil && strings.HasPrefix(what, "/proc/") { // the real kernel has another number for it
+	if f := m.linked(t, what); f != nil { // the real kernel has another number for it
 		b := []byte(m.label(f))
 		b = b[:min(len(b), int(room))]
 		t.write(into, b)
@@ -222,6 +222,22 @@ func readlink(m *Machine, t *thread, a args) {
 	b = b[:min(len(b), int(room))]
 	t.write(into, b)
 	t.result(int64(len(b)))
+}
+
+// linked returns the file that a link such as /proc/12/fd/3 leads to, if the machine answers for it. By these links ss and lsof
+// find out whose a socket is.
+func (m *Machine) linked(t *thread, path string) *file {
+	rest, inProc := strings.CutPrefix(path, "/proc/")
+	whose, number, ok := strings.Cut(rest, "/fd/")
+	if !inProc || !ok {
+		return nil
+	}
+	if p := m.processOf(t.p.host, whose); p != nil {
+		t = &thread{p: p}
+	} else if whose != "self" {
+		return nil
+	}
+	return t.named("/proc/self/fd/" + number)
 }
 
 // besideLibraries reports whether a process runs a program that looks for its libraries from where

@@ -265,6 +265,25 @@ static void tables(char **_)
 	printf("%d\n", listed("/proc/net/udp", port_of(u), " 07 "));
 }
 
+// The link of another process's descriptor has the number by which the table of sockets knows it.
+static void whose_socket(char **_)
+{
+	char path[40], link[40] = "", inode[40];
+	int l = open_at(SOCK_STREAM, 0, 0), port = port_of(l);
+	unsigned long n = 0;
+	listen(l, 1);
+	sprintf(path, "/proc/%d/fd/%d", getpid(), l);
+	if (fork() == 0) {
+		close(l);
+		readlink(path, link, sizeof link - 1);
+		printf("%d ", sscanf(link, "socket:[%lu]", &n));
+		sprintf(inode, " %lu 1 ", n);
+		printf("%d\n", listed("/proc/net/tcp", port, inode));
+		exit(0);
+	}
+	wait(0);
+}
+
 static void linger(char **_)
 {
 	int s[2];
@@ -407,6 +426,6 @@ const struct test sockets[] = {
 	{"little-room", little_room},
 	{"short-write", short_write}, {"whole-write", whole_write}, {"wait-for-all", wait_for_all}, {"time-limits", time_limits},
 	{"broken-pipe", broken_pipe}, {"shared-port", shared_port}, {"taken", taken}, {"shut-listener", shut_listener}, {"backlog", backlog}, {"connect-again", connect_again},
-	{"gather", gather}, {"tables", tables}, {"linger", linger}, {"options", options}, {"datagrams", datagrams}, {"boundaries", boundaries}, {"polls", polls},
+	{"gather", gather}, {"tables", tables}, {"whose-socket", whose_socket}, {"linger", linger}, {"options", options}, {"datagrams", datagrams}, {"boundaries", boundaries}, {"polls", polls},
 	{"semaphore", semaphore}, {"interfaces", interfaces}, {0},
 };
