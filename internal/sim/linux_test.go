@@ -56,6 +56,7 @@ var asLinux = []struct{ name, want string }{
 	{"rare", "ok ok ENODATA ok ok 1 ok\n"},
 	{"named-pipe", "ENXIO 3 0\n"},
 	{"open-files", "2 1 3\n"},
+	{"cut-link", "1 1\n"},
 	{"read-again", "1 1\n"},
 	{"step-by-step", "ok 1\n"},
 	{"watched", "ok ok 1 0x100 a 0x8 a 0x80 b 0x200 b \n"},

@@ -214,7 +214,13 @@ func readlink(m *Machine, t *thread, a args) {
 		}
 		b := make([]byte, n)
 		t.read(into, b)
-		if answer = t.p.host.seen(string(b)); answer == string(b) {
+		real := string(b)
+		if n == int64(room) && strings.HasPrefix(what, "/proc/") { // where a real path is cut depends on TMPDIR
+			if whole, err := os.Readlink(t.itsOwn(what)); err == nil {
+				real = whole
+			}
+		}
+		if answer = t.p.host.seen(real); answer == real {
 			return
 		}
 	}

@@ -89,6 +89,17 @@ static void open_files(char **_)
 	printf("%d\n", seen);
 }
 
+// A link that does not fit is cut where it is, and not where the real machine has the file.
+static void cut_link(char **_)
+{
+	char path[40], whole[4096] = "", cut[4096];
+	int same = 1;
+	sprintf(path, "/proc/self/fd/%d", create("linked"));
+	for (int room = readlink(path, whole, sizeof whole - 1); room > 0; room--)
+		same = same && readlink(path, cut, room) == room && !memcmp(cut, whole, room);
+	printf("%d %d\n", strstr(whole, "/linked") != NULL, same);
+}
+
 // Python lists its descriptors with a buffer of 280 bytes on the stack, before it starts a program.
 static void small_buffer(char **_)
 {
@@ -169,6 +180,6 @@ static void scatter(char **_)
 
 const struct test files[] = {
 	{"scatter", scatter}, {"small-buffer", small_buffer},
-	{"send-file", send_file}, {"changed", changed}, {"rare", rare}, {"named-pipe", named_pipe}, {"open-files", open_files},
+	{"send-file", send_file}, {"changed", changed}, {"rare", rare}, {"named-pipe", named_pipe}, {"open-files", open_files}, {"cut-link", cut_link},
 	{"read-again", read_again}, {"watched", watched}, {"step-by-step", step_by_step}, {0},
 };
