@@ -21,14 +21,23 @@ import (
 
 const copierName = "copier"
 
+// copierCommand copies the process that has started it. With --try it has itself copied, and fails if that cannot be done here.
 func copierCommand() *cobra.Command {
-	return &cobra.Command{
+	var try bool
+	cmd := &cobra.Command{
 		Use:    copierName,
 		Short:  "copy the process that asks for it on standard input",
 		Hidden: true,
 		Args:   cobra.NoArgs,
-		RunE:   func(*cobra.Command, []string) error { return sim.Copier() },
+		RunE: func(*cobra.Command, []string) error {
+			if try {
+				return sim.TryCopy([]string{"fallacy", copierName})
+			}
+			return sim.Copier()
+		},
 	}
+	cmd.Flags().BoolVar(&try, "try", false, "find out whether processes can be copied here")
+	return cmd
 }
 
 // lineage is a machine and the copies that descend from it. Each process has its own copy of this value.

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -21,6 +22,7 @@ type workers struct {
 	starts int               // for how many starts machines are kept; 0: one
 	say    func(note string) // gets messages for the user; may be nil
 
+	tried  sync.Once // whether copies work here
 	mu     sync.Mutex
 	idle   []*worker // the one that has waited longest comes first
 	copied bool      // a run has continued from a copy
@@ -44,6 +46,11 @@ const workerRuns = 100
 // run has a worker do what is ordered, and returns what the run took of the processor. If the machine cannot be copied, the
 // run is done from its beginning, which gives the same result.
 func (all *workers) run(ctx context.Context, o order) (time.Duration, error) {
+	all.tried.Do(func() {
+		if err := tryCopy(ctx); err != nil && ctx.Err() == nil {
+			all.copyFailed(err)
+		}
+	})
 	all.mu.Lock()
 	if all.alone {
 		o.Start = ""
@@ -65,6 +72,20 @@ func (all *workers) run(ctx context.Context, o order) (time.Duration, error) {
 		return r.CPU, errors.New(r.Failed)
 	}
 	return r.CPU, nil
+}
+
+// tryCopy returns why machines cannot be copied here, if they cannot. That takes milliseconds, where nodes may take a minute to start.
+func tryCopy(ctx context.Context) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, self, copierName, "--try")
+	cmd.Args[0], cmd.SysProcAttr = "fallacy", &syscall.SysProcAttr{Setpgid: true} // Ctrl-C is for the hunt
+	if said, err := cmd.CombinedOutput(); err != nil {
+		return errors.New(cmp.Or(strings.TrimPrefix(lastLines(string(said)), "fallacy: "), err.Error()))
+	}
+	return nil
 }
 
 // copyFailed tells the user why a run was done from its beginning. Unless a copy has worked before, all further runs are.

@@ -7,9 +7,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"syscall"
 	"time"
 	"unsafe"
+
+	"github.com/fallacy-dev/fallacy/internal/sim/internal/ptrace"
 )
 
 // order is a request to the copier: which process to copy, and where the copy finds its number.
@@ -60,6 +63,32 @@ func (c *copier) copy(d *double) (pid int, err error) {
 func (c *copier) leave() {
 	_ = syscall.Close(c.orders)
 	_ = syscall.Close(c.answers)
+}
+
+// TryCopy copies this process once, and returns why machines cannot be copied here, if they cannot. It is for a process of
+// its own: one whose copy fails halfway is killed. The argument is as [Branch.Copier].
+func TryCopy(argv []string) error {
+	c, err := startCopier(argv)
+	if err != nil {
+		return err
+	}
+	if _, e := compareOpen(os.Getpid(), c.orders, c.answers); e != 0 {
+		return fmt.Errorf("%w: the kernel does not say which descriptors share a file (kcmp: %w); a container needs --cap-add SYS_PTRACE", ErrNoCopy, e)
+	}
+	d := &double{which: 1}
+	pid, err := c.copy(d)
+	if err != nil {
+		return err
+	}
+	if d.isCopy() {
+		runtime.GC() // which needs all threads
+		os.Exit(0)
+	}
+	if status := ptrace.Wait(pid); status != 0 {
+		return fmt.Errorf("%w: a copy ended with status %#x", ErrNoCopy, int(status))
+	}
+	c.leave()
+	return c.cmd.Wait()
 }
 
 // branch makes the copies. It returns in each of them, and in the original after the last.

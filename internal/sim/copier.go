@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -43,38 +42,9 @@ func Copier() error {
 	}
 }
 
-// halt stops all threads of a process.
-func halt(pid int) (all []int, err error) {
-	for found := true; found; {
-		found = false
-		entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range entries {
-			tid, _ := strconv.Atoi(e.Name())
-			if slices.Contains(all, tid) {
-				continue
-			}
-			const newOnes = 2 | 8 // FORK CLONE
-			if err := ptrace.Request(ptraceSeize, tid, 0, newOnes); err != nil {
-				return nil, fmt.Errorf("trace thread %d: %w", tid, err)
-			}
-			if err := ptrace.Request(ptraceInterrupt, tid, 0, 0); err != nil {
-				return nil, fmt.Errorf("stop thread %d: %w", tid, err)
-			}
-			ptrace.Wait(tid)
-			all, found = append(all, tid), true
-		}
-	}
-	i := slices.Index(all, pid)
-	all[0], all[i] = all[i], all[0]
-	return all, nil
-}
-
 // copyProcess copies a process that runs this program, and returns the copy's number. Both go on.
 func copyProcess(o order) (twin int, err error) {
-	all, err := halt(int(o.pid))
+	all, numbers, err := settle(int(o.pid))
 	if err != nil {
 		return 0, err
 	}
@@ -94,8 +64,8 @@ func copyProcess(o order) (twin int, err error) {
 	if err := renew(twins[0], &states[0], instruction, o.roomAt, other); err != nil {
 		return 0, err
 	}
-	for i := range twins {
-		if err := renumber(other, states[i].regs.Fs_base, all[i], twins[i]); err != nil {
+	for i, tid := range twins { // the Go runtime sends signals to its threads by these numbers
+		if _, err := other.f.WriteAt(binary.LittleEndian.AppendUint64(nil, uint64(tid)), int64(numbers[i])); err != nil {
 			return 0, err
 		}
 	}
@@ -194,29 +164,4 @@ func number16(b []byte, name string) uint64 {
 	_, rest, _ := bytes.Cut(b, []byte(name))
 	n, _ := strconv.ParseUint(string(bytes.Fields(rest)[0]), 16, 64)
 	return n
-}
-
-// Where the Go runtime keeps what a thread runs, below the thread's own memory, and the thread's number.
-const (
-	currentG  = 8  // the goroutine, before the end of the memory
-	machineOf = 48 // in a goroutine: what describes the thread
-	numberMax = 512
-)
-
-// renumber tells the Go runtime of a copy the new number of a thread, which it sends signals to. Threads that cgo made
-// for others have none.
-func renumber(mem memory, tls uint64, old, now int) error {
-	word := func(at uint64) uint64 {
-		var b [8]byte
-		_, _ = mem.f.ReadAt(b[:], int64(at)) // 0 is what is found nowhere
-		return binary.LittleEndian.Uint64(b[:])
-	}
-	m := word(word(tls-currentG) + machineOf)
-	for at := m; m != 0 && at < m+numberMax; at += 8 {
-		if word(at) == uint64(old) {
-			_, err := mem.f.WriteAt(binary.LittleEndian.AppendUint64(nil, uint64(now)), int64(at))
-			return err
-		}
-	}
-	return fmt.Errorf("this release of Go keeps the number of thread %d elsewhere: see renumber in internal/sim/copier.go", old)
 }

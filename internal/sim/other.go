@@ -27,3 +27,6 @@ func (*Machine) Signal(os.Signal) {}
 
 // Copier returns why the machine cannot run here.
 func Copier() error { return Supported() }
+
+// TryCopy returns why the machine cannot run here.
+func TryCopy([]string) error { return Supported() }

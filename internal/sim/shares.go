@@ -82,9 +82,15 @@ func (c *room) reopen(p *process, pid, fd int, in *injector, twin *thread) (bool
 
 // sameOpen reports whether two descriptors of a process share their place in a file.
 func sameOpen(pid, a, b int) bool {
+	order, e := compareOpen(pid, a, b)
+	return e == 0 && order == 0 // [TryCopy] finds out whether the kernel tells
+}
+
+// compareOpen orders two descriptors of a process by what they stand for: see kcmp(2).
+func compareOpen(pid, a, b int) (uintptr, syscall.Errno) {
 	const sysKcmp, files = 312, 0
 	order, _, e := syscall.RawSyscall6(sysKcmp, uintptr(pid), uintptr(pid), files, uintptr(a), uintptr(b), 0)
-	return e == 0 && order == 0
+	return order, e
 }
 
 // relock locks what the original has locked of a file.
