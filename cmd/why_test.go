@@ -20,7 +20,9 @@ var whyAll = flag.Duration("why", 0, "ask why of all failures with known causes,
 // Kinds of answers.
 const (
 	jumped      = `^Until \S+ s .* runs failed, from \S+ s on \d+ of \d+\. .*`
-	byDelay     = jumped + `In between (a sync of n\d took|a message from n\d to n\d took|a thread of n\d waited) `
+	delay       = `(a sync of n\d took|a message from n\d to n\d took|a thread of n\d waited) .*`
+	byDelay     = jumped + `In between ` + delay
+	duringDelay = jumped + `That was while ` + delay
 	byElection  = jumped + `(became the leader|n\d logged ".*(election|candidate|leader|Vote))`
 	byOperation = jumped + `In between process \d+ called `
 	byNothing   = `^Nothing led up to it`
@@ -28,7 +30,7 @@ const (
 )
 
 // Failures whose causes are known get answers of the kinds that these lead one to expect. Another build finds another
-// instance of a bug under the same seed, and not each has a single cause: so up to four are asked about.
+// instance of a bug under the same seed, and not each has a single cause: so up to eight are asked about.
 func TestWhyOfKnownFailures(t *testing.T) {
 	require.Patience(t)
 	if err := sim.Supported(); err != nil {
@@ -38,11 +40,11 @@ func TestWhyOfKnownFailures(t *testing.T) {
 		name, command, want string
 		always              bool // it is asked about without the flag too
 	}{
-		{"lost-message", "hunt refstore --bug lost-message", byDelay + "|" + byElection + "|" + byFault, false},
+		{"lost-message", "hunt refstore --bug lost-message --faults none", byDelay + "became the leader", false},
 		{"double-apply", "hunt refstore --bug double-apply", byDelay, true},
-		{"dirty-read", "hunt refstore --bug dirty-read", byDelay, false}, // with some builds none of four finds has a delay for its cause
+		{"dirty-read", "hunt refstore --bug dirty-read --faults none", byDelay + "|" + duringDelay, false},
 		{"forgotten-vote", "hunt refstore --bug forgotten-vote", byElection, false},
-		{"lease-clock", "hunt refstore --bug lease-clock", byDelay + "|" + byNothing, false}, // small finds are a read just before the leader applies a write
+		{"lease-clock", "hunt refstore --bug lease-clock --faults none", byDelay, false},
 		{"stale-read", "hunt refstore --bug stale-read", byNothing, false},
 		{"write-skew", "hunt refstore --bug write-skew", byOperation + "|" + byNothing, false},
 		{"lost-write", "hunt refstore --bug lost-write", byNothing, false},
@@ -61,7 +63,7 @@ func TestWhyOfKnownFailures(t *testing.T) {
 			if budget == 0 {
 				budget = 5 * time.Minute // a search ends by itself long before, also on a slow machine
 			}
-			for try := range 4 {
+			for try := range 8 {
 				answer, err := Builtin().why(t.Context(), failure(t, c.command, try), 1, budget, nil)
 				resultstest.Must(t, err)
 				t.Logf("%d runs, %.1f s: %s", answer.Runs, answer.CPU.Seconds(), answer.Says)
@@ -80,7 +82,7 @@ func failure(t *testing.T, command string, try int) string {
 	dir := filepath.Join(t.TempDir(), "failure")
 	args, run := []string{"--runs", dir, "--seed", fmt.Sprint(1 + try)}, "latest"
 	if strings.HasPrefix(command, "hunt") {
-		args, run = []string{"--out", dir, "--seeds", fmt.Sprintf("%d..%d", 100*try+1, 100*try+100), "--finds=1", "--cores=1", "--why=0s"}, "found/1"
+		args, run = []string{"--out", dir, "--seeds", fmt.Sprintf("%d..%d", 1000*try+1, 1000*try+1000), "--finds=1", "--cores=1", "--why=0s"}, "found/1"
 	}
 	var said bytes.Buffer
 	if code := execute(t.Context(), Builtin(), append(strings.Fields(command), args...), nil, &said, &said); code != exitInvalid {

@@ -18,16 +18,24 @@ const (
 	whySure   = 0.8                  // the probability that a jump is where it seems to be, without which no cause is named
 )
 
+// A lower rise is named if it opens a window in which an operation has to fall: it is one by whyOpens, to whyTimes the share before
+// it, which whyKnown runs show.
+const (
+	whyOpens = 0.2
+	whyTimes = 5
+	whyKnown = 20
+)
+
 // rise is a jump of the share of failures that is high enough to be named.
 type rise struct{ before, after jumps.Part }
 
 func risesOf(parts []jumps.Part) (all []rise) {
 	for i := 1; i < len(parts); i++ {
-		after := parts[i].Share()
+		before, after := parts[i-1].Share(), parts[i].Share()
 		if parts[i].Of == 0 { // the end, where it has failed
 			after = 1
 		}
-		if after-parts[i-1].Share() > whyJump {
+		if after-before > whyJump || after-before > whyOpens && after > whyTimes*before && parts[i-1].Of >= whyKnown {
 			all = append(all, rise{parts[i-1], parts[i]})
 		}
 	}

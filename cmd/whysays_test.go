@@ -49,3 +49,20 @@ func TestWhySays(t *testing.T) {
 		}
 	}
 }
+
+// A delay that opens a window is a cause although most runs still miss the window; a share that only grows a little is none.
+func TestLowRises(t *testing.T) {
+	for _, c := range []struct {
+		before, after jumps.Part
+		named         bool
+	}{
+		{jumps.Part{Failed: 0, Of: 73}, jumps.Part{Failed: 22, Of: 80}, true},
+		{jumps.Part{Failed: 0, Of: 10}, jumps.Part{Failed: 3, Of: 10}, false},
+		{jumps.Part{Failed: 0, Of: 73}, jumps.Part{Failed: 12, Of: 80}, false},
+		{jumps.Part{Failed: 16, Of: 80}, jumps.Part{Failed: 40, Of: 80}, false},
+	} {
+		if named := len(risesOf([]jumps.Part{c.before, c.after})) > 0; named != c.named {
+			t.Errorf("from %s to %s: named is %v", share(c.before, "failing"), share(c.after, "failing"), named)
+		}
+	}
+}
