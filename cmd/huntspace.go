@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -24,8 +25,11 @@ func (h *hunting) space(flags *pflag.FlagSet, t *prepared) (hunt.Space, error) {
 		}
 	}
 	starts := h.starts
-	if _, slow := t.target.(fallacy.StartTimeout); slow && starts == 0 {
-		starts = seedsOfStart
+	if slow, ok := t.target.(fallacy.StartTimeout); ok {
+		starts = cmp.Or(starts, seedsOfStart)
+		if !given("recovery") { // or a slow restart is taken for none
+			s.Recovery = max(s.Recovery, slow.StartTimeout()/2)
+		}
 	}
 	if starts > 1 && h.On == "sim" {
 		s.Starts = starts * uint64(max(1, len(s.Workloads)))
@@ -54,15 +58,28 @@ func (h *hunting) space(flags *pflag.FlagSet, t *prepared) (hunt.Space, error) {
 	if h.composes {
 		h.as(t, &s)
 	}
+	s.Faults, s.Rare = h.faults(t)
+	return s, nil
+}
+
+// slowRestart is a target whose nodes may take seconds of processor time to start. A seed that restarts some then costs as much as
+// four that do not, so that a quarter of such seeds take half of a hunt's time.
+type slowRestart interface{ RestartsSlowly() bool }
+
+// faults returns the names of those that seeds draw from, and which of them few seeds have.
+func (h *hunting) faults(t *prepared) (all, rare []string) {
 	for _, n := range t.faulty {
 		// What only some remotes have is left out where it was not asked for.
 		if h.On == "sim" || h.FaultsGiven || !slices.ContainsFunc(n.Needs, func(need fallacy.Need) bool {
 			return need == fallacy.NeedPower || need == fallacy.NeedDisk || need == fallacy.NeedPackets && h.On == "local"
 		}) {
-			s.Faults = append(s.Faults, n.Name)
+			all = append(all, n.Name)
 		}
 	}
-	return s, nil
+	if target, ok := t.target.(slowRestart); ok && target.RestartsSlowly() && !h.FaultsGiven {
+		rare = []string{"kill", "power"}
+	}
+	return all, rare
 }
 
 // workloads returns those that have their turns: all that the target serves, unless something was

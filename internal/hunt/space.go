@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/fallacy-dev/fallacy"
@@ -11,6 +12,7 @@ import (
 type Space struct {
 	Nodes    []string
 	Faults   []string // names, of which every setup has some
+	Rare     []string `json:",omitempty"` // those of them that few setups have, as they are costly
 	Clients  int
 	Rate     float64
 	Time     time.Duration
@@ -36,6 +38,7 @@ type Space struct {
 const (
 	usualTime   = 3 * time.Second
 	mixMost     = 4 // faults in a setup, and no more than one beyond its nodes: a system that is down shows few mistakes
+	rareOdds    = 8 // one setup in so many has each rare fault, and every second each of the others
 	clientsMost = 2 // a node
 	rateLeast   = 40
 	rateMost    = 250
@@ -99,7 +102,7 @@ func (s Space) slower(setup Setup) Setup {
 	return setup
 }
 
-// mix draws some of the faults, in their order: each with even odds, and at least one.
+// mix draws some of the faults, in their order: each with its odds, and at least one.
 func (s Space) mix(chance fallacy.Chance) (mix []string) {
 	if len(s.Faults) == 0 {
 		return nil
@@ -108,7 +111,11 @@ func (s Space) mix(chance fallacy.Chance) (mix []string) {
 	taken := make(map[int]bool)
 	most := min(mixMost, len(s.Nodes)+1)
 	for i, f := range order {
-		if len(taken) < most && (chance.Nth(i).IntN(2) == 0 || i == len(order)-1 && len(taken) == 0) {
+		odds := 2
+		if slices.Contains(s.Rare, s.Faults[f]) {
+			odds = rareOdds
+		}
+		if len(taken) < most && (chance.Nth(i).IntN(odds) == 0 || i == len(order)-1 && len(taken) == 0) {
 			taken[f] = true
 		}
 	}

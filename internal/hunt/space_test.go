@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -20,6 +21,27 @@ func TestLongerRunsHaveLongerFaults(t *testing.T) {
 	}
 	if was, is := usual.Draw(1), short.Draw(1); was.Quiet != is.Quiet || was.Fault != is.Fault {
 		t.Errorf("a run of a second has other faults: %v and %v, want %v and %v", is.Quiet, is.Fault, was.Quiet, was.Fault)
+	}
+}
+
+// Rare faults are in few setups, and change nothing about the odds of the others.
+func TestRareFaults(t *testing.T) {
+	s := Space{Nodes: []string{"n1", "n2", "n3"}, Faults: []string{"partition", "kill", "pause", "clock", "power", "delay"}, Rare: []string{"kill", "power"}}
+	const seeds = 1000
+	had := map[string]int{}
+	for seed := uint64(1); seed <= seeds; seed++ {
+		for _, name := range s.Draw(seed).Mix {
+			had[name]++
+		}
+	}
+	for _, name := range s.Faults {
+		least, most := 440, 560
+		if slices.Contains(s.Rare, name) {
+			least, most = 90, 170
+		}
+		if n := had[name]; n < least || n > most {
+			t.Errorf("%d of %d setups have %s, want %d to %d", n, seeds, name, least, most)
+		}
 	}
 }
 

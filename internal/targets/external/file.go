@@ -53,6 +53,7 @@ type Install struct {
 type System struct {
 	Node         Node                      `yaml:"node"`          // how a node is started
 	StartTimeout time.Duration             `yaml:"start_timeout"` // time limit until all nodes are ready
+	SlowRestart  bool                      `yaml:"slow_restart"`  // starting a node takes seconds of processor time, so that fewer seeds of a hunt kill one or cut its power
 	NotOn        map[string]string         `yaml:"not_on"`        // by local and sim: why the nodes cannot run there
 	OneAddress   bool                      `yaml:"one_address"`   // nodes tell each other one address, which bypasses fallacy's links with --on local
 	Setup        Steps                     `yaml:"setup"`         // run once, when all nodes have started, before they are asked whether they are ready

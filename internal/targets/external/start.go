@@ -11,6 +11,9 @@ import (
 // default.
 func (t *target) StartTimeout() time.Duration { return t.base.StartTimeout }
 
+// RestartsSlowly reports whether starting a node takes seconds of processor time.
+func (t *target) RestartsSlowly() bool { return t.base.SlowRestart }
+
 // HasOneAddress reports whether nodes on one host reach each other past fallacy's links.
 func (t *target) HasOneAddress() bool { return t.base.OneAddress }
 

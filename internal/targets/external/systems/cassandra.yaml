@@ -29,6 +29,7 @@ nodes: 3
 ports: [client, storage]
 one_address: true
 start_timeout: 300s
+slow_restart: true
 inherit: [CASSANDRA_HOME]
 install: {programs: [sh, java, ls], files: ["${CASSANDRA_HOME:-/opt/cassandra}/lib"]}
 node:

@@ -25,6 +25,7 @@ nodes: 4
 ports: [client, ipc, data]
 one_address: true
 start_timeout: 180s
+slow_restart: true
 inherit: [HADOOP_HOME]
 install: {programs: [sh, java, bash, chmod, df, id, ls, stat], files: ["${HADOOP_HOME:-/opt/hadoop}/share/hadoop"]}
 node:

@@ -46,6 +46,7 @@ workload: stream
 nodes: 3
 ports: [client, peer, controller]
 start_timeout: 180s
+slow_restart: true
 inherit: [KAFKA_HOME]
 install: {programs: [sh, java, ls], files: ["${KAFKA_HOME:-/opt/kafka}/libs"]}
 node:
@@ -59,7 +60,7 @@ node:
       # Most of a run is starting: that is quicker without verifying bytecode, and with the simple logger of log4j.
       java() {
         exec java -Xmx128m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxDirectMemorySize=32m \
-          -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
+          -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-UseDynamicNumberOfCompilerThreads -XX:MetaspaceSize=128m \
           -Dlog4j2.loggerContextFactory=$log.simple.SimpleLoggerContextFactory -D$log.simplelog.level=INFO \
           -D$log.simplelog.showdatetime=true -D$log.simplelog.dateTimeFormat=HH:mm:ss.SSS \
           -Djdk.net.hosts.file="$PWD/hosts" -cp "$home/libs/*" "$@"

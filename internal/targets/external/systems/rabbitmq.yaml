@@ -33,6 +33,7 @@ install:
   files: [/bin/sh, /usr/lib/rabbitmq, /usr/lib/erlang]
 inherit: [RABBITMQ_HOME]
 start_timeout: 180s
+slow_restart: true
 node:
   needs: ["/usr/lib/rabbitmq/bin/rabbitmq-server|${RABBITMQ_HOME:-/opt/rabbitmq}/sbin/rabbitmq-server"]
   files:
