@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/internal/hunt"
 	"github.com/fallacy-dev/fallacy/internal/suite"
 	"github.com/fallacy-dev/fallacy/nemesis"
@@ -153,11 +152,10 @@ func (h *hunting) hunt(ctx context.Context, cmd *cobra.Command) error {
 		}
 		return err
 	}
-	err = h.tell(cmd.OutOrStdout(), dir, ctx.Err() != nil)
 	if place.overrules(dir.Summary().Verdict, p) {
-		return judged(fallacy.Invalid)
+		dir.Overruled = place.dir
 	}
-	return err
+	return h.tell(cmd.OutOrStdout(), dir, ctx.Err() != nil)
 }
 
 // search tries seeds. The directory that it returns with an error has what was found until then.

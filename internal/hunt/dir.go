@@ -46,6 +46,10 @@ type Dir struct {
 	Tried []Tried
 	Finds []Find
 	Left  []string // see Hunt; they are not saved, as their seeds are tried again
+
+	// Overruled is the directory of a run before the first seed that was invalid, which makes the hunt so. It is not saved.
+	Overruled string
+
 	seeds *os.File
 	whole int64 // bytes of complete lines in it
 }

@@ -30,6 +30,8 @@ type Summary struct {
 	Control    string         `json:"control,omitempty"`    // other settings, under which the same seeds were run
 
 	Interrupted bool `json:"interrupted,omitempty"` // before its time
+
+	Overruled string `json:"overruled,omitempty"` // see [Dir.Overruled]
 }
 
 // Told is a find as the summary has it.
@@ -48,6 +50,9 @@ func (d *Dir) Summary() Summary {
 	s.Unrepeated = append(s.Unrepeated, d.Left...)
 	if len(d.Left) > 0 {
 		s.Verdict = fallacy.Worse(s.Verdict, fallacy.Unknown)
+	}
+	if s.Overruled = d.Overruled; s.Overruled != "" {
+		s.Verdict = fallacy.Invalid
 	}
 	return s
 }
@@ -130,6 +135,8 @@ func (s Summary) Write(w io.Writer) {
 	verdict := fmt.Sprintf("%s: %s", s.Verdict, s.Name)
 	if n := len(s.Finds); n > 0 {
 		verdict += ", " + count(n, "find")
+	} else if s.Overruled != "" {
+		verdict += ", by the run in " + s.Overruled
 	} else {
 		verdict += ", nothing found"
 	}
