@@ -14,6 +14,7 @@ import (
 // arrive makes this process, which is a copy, the machine of the copied programs.
 func (m *Machine) arrive(d *double) error {
 	m.onward.copy, m.busy = d.which, 0
+	m.keepProcessor() // this thread descends from the first of the process, which may use all
 	m.onward.rooms = append(m.onward.rooms, room{from: d.files.from, to: d.files.to})
 	const writable, inPlace = syscall.PROT_READ | syscall.PROT_WRITE, syscall.MAP_SHARED | syscall.MAP_FIXED
 	at := uintptr(unsafe.Pointer(&m.clock.pages[0]))

@@ -46,6 +46,7 @@ type Machine struct {
 
 	// How it stops programs, and what they answer themselves.
 	processors    []int     // the real ones that it may use
+	processor     int       // which of them it has
 	processorLock io.Closer // says that this machine has its processor; nil: it shares one
 	filter        []byte    // the program by which the kernel stops threads at calls
 	fast          fast

@@ -23,16 +23,25 @@ func (m *Machine) takeProcessor() {
 		return // slower, and no worse
 	}
 	first := os.Getpid() % len(all)
-	mine := all[first]
+	m.processor = all[first]
 	for i := range all {
 		next := all[(first+i)%len(all)]
 		if m.processorLock = lockProcessor(next); m.processorLock != nil {
-			mine = next
+			m.processor = next
 			break
 		}
 	}
+	m.keepProcessor()
+}
+
+// keepProcessor binds the thread to the processor that was taken. A stop costs twice as much if the machine and its programs
+// are on different ones.
+func (m *Machine) keepProcessor() {
+	if len(m.processors) == 0 {
+		return
+	}
 	var mask [16]uint64
-	mask[mine/64] = 1 << (mine % 64)
+	mask[m.processor/64] = 1 << (m.processor % 64)
 	_, _, _ = syscall.RawSyscall(syscall.SYS_SCHED_SETAFFINITY, 0, unsafe.Sizeof(mask), uintptr(unsafe.Pointer(&mask))) // as above
 }
 
