@@ -2,8 +2,8 @@
 # The built-in systems for real: with their safe settings, and with those that are known to fail. .ci/run installs them.
 #
 # Another build of fallacy has other histories, so a finding is here only if nearly every seed shows it. The
-# others are in docs/track-record.md. All are simulated, where a busy machine changes no verdict: those that need
-# containers are in suite.yaml. The longest come first.
+# others are in docs/track-record.md. All are simulated, where a busy machine changes no verdict: suite.yaml runs
+# some of them in containers. The longest come first.
 name: systems
 parallel: 2
 retries: 2
@@ -25,6 +25,8 @@ tests:
   - {name: mongodb, target: mongodb, workload: set, faults: "partition:leader", time: 12s, quiet-time: 2s, fault-time: 4s, rate: 40}
   - {name: mongodb w1, target: mongodb, bug: w1, faults: "partition:leader", time: 9s, quiet-time: 2s, fault-time: 20s, rate: 30, expect: invalid, anomalies: lost}
   - {name: ceph upserts, target: ceph, workload: upserts, nodes: 1, faults: none, time: 2s, op-timeout: 5s}
+  - {name: seaweedfs, target: seaweedfs, faults: "pause:one", time: 8s, fault-time: 1500ms, op-timeout: 3s, rate: 20}
+  - {name: seaweedfs kills, target: seaweedfs, plan: examples/plans/kill-one-then-all.json, time: 9s, rate: 20, expect: invalid, anomalies: [not converged, lost]}
   - {name: seaweedfs upserts apart, target: seaweedfs, workload: upserts, topology: apart, faults: none, time: 20s, op-timeout: 3s, rate: 20, expect: invalid, anomalies: [duplicate record, lost]}
   - {name: galera synced, target: mariadb, topology: galera-synced, faults: none, time: 2s, rate: 200}
   - {name: galera, target: galera, faults: delay, time: 4s, quiet-time: 500ms, rate: 200, expect: invalid, anomalies: nonlinearizable}

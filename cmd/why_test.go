@@ -47,7 +47,7 @@ func TestWhyOfKnownFailures(t *testing.T) {
 		{"lease-clock", "hunt refstore --bug lease-clock --faults none", byDelay, false},
 		{"stale-read", "hunt refstore --bug stale-read", byNothing, false},
 		{"write-skew", "hunt refstore --bug write-skew", byOperation + "|" + byNothing, false},
-		{"lost-write", "hunt refstore --bug lost-write", byNothing, false},
+		{"lost-write", "hunt refstore --bug lost-write", byNothing + "|" + byDelay, false}, // a follower's slow sync widens the window
 		{"no-fsync", "hunt refstore --bug no-fsync", byFault + "(kill -9|cut the power)", false},
 		{"everysec", "hunt redis/set --nodes 1 --topology single-everysec --faults power", byFault + "cut the power of n1", true},
 		{"sentinel", "run redis/set --on sim --plan ../hunt/testdata/redis-sentinel.json --time 5s --rate 60", byFault + "n1 cut off", false},

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"math"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -38,7 +39,7 @@ type Space struct {
 const (
 	usualTime   = 3 * time.Second
 	mixMost     = 4 // faults in a setup, and no more than one beyond its nodes: a system that is down shows few mistakes
-	rareOdds    = 8 // one setup in so many has each rare fault, and every second each of the others
+	rareOdds    = 8 // one setup in so many has each rare fault
 	clientsMost = 2 // a node
 	rateLeast   = 40
 	rateMost    = 250
@@ -49,13 +50,13 @@ const (
 )
 
 // Draw returns the setup of a seed: always the same.
-func (s Space) Draw(seed uint64) Setup { return s.draw(seed, "hunt") }
+func (s Space) Draw(seed uint64) Setup { return s.draw(seed, "hunt", s.rare(seed)) }
 
-func (s Space) draw(seed uint64, purpose string) Setup {
+func (s Space) draw(seed uint64, purpose, rare string) Setup {
 	chance := fallacy.NewChance(seed).At(purpose)
 	setup := Setup{
 		Seed: seed, Nodes: s.Nodes, Clients: s.Clients, Rate: s.Rate, Time: s.Time, Recovery: s.Recovery, Keys: s.Keys,
-		Mix: s.mix(chance.At("mix")), Quiet: s.Quiet, Fault: s.Fault, Races: s.Races,
+		Mix: s.mix(chance.At("mix"), rare), Quiet: s.Quiet, Fault: s.Fault, Races: s.Races,
 	}
 	if s.Starts > 0 && (seed-1)%s.Starts != 0 { // the first has all to itself: starting has bugs too
 		setup.Start = seed - (seed-1)%s.Starts
@@ -82,8 +83,8 @@ func (s Space) draw(seed uint64, purpose string) Setup {
 	return setup.clone()
 }
 
-// again returns another setup of the same seed and length, unless all was given.
-func (s Space) again(setup Setup) Setup { return s.draw(setup.Seed, "again") }
+// again returns another setup of the same seed and length, unless all was given. It has no rare fault.
+func (s Space) again(setup Setup) Setup { return s.draw(setup.Seed, "again", "") }
 
 // slowerBy is by how much the pace changes for a system that needs more time.
 const slowerBy = 4
@@ -102,20 +103,26 @@ func (s Space) slower(setup Setup) Setup {
 	return setup
 }
 
-// mix draws some of the faults, in their order: each with its odds, and at least one.
-func (s Space) mix(chance fallacy.Chance) (mix []string) {
-	if len(s.Faults) == 0 {
-		return nil
+// rare returns which of the rare faults a seed has; empty: none. Chance would leave the first fifty seeds without one now and then,
+// so they have turns, which the golden ratio spreads evenly over every shard.
+func (s Space) rare(seed uint64) string {
+	const golden = 0x9e3779b97f4a7c15 // its fraction of 1<<64
+	if turn, _ := bits.Mul64(seed*golden, rareOdds); int(turn) < len(s.Rare) {
+		return s.Rare[turn]
 	}
-	order := chance.At("order").Rand().Perm(len(s.Faults))
+	return ""
+}
+
+// mix draws some of the faults, in their order: the rare one that is given, each common one with even odds, and at least one.
+func (s Space) mix(chance fallacy.Chance, rare string) (mix []string) {
 	taken := make(map[int]bool)
+	if f := slices.Index(s.Faults, rare); f >= 0 {
+		taken[f] = true
+	}
+	order := slices.DeleteFunc(chance.At("order").Rand().Perm(len(s.Faults)), func(f int) bool { return slices.Contains(s.Rare, s.Faults[f]) })
 	most := min(mixMost, len(s.Nodes)+1)
 	for i, f := range order {
-		odds := 2
-		if slices.Contains(s.Rare, s.Faults[f]) {
-			odds = rareOdds
-		}
-		if len(taken) < most && (chance.Nth(i).IntN(odds) == 0 || i == len(order)-1 && len(taken) == 0) {
+		if len(taken) < most && (chance.Nth(i).IntN(2) == 0 || i == len(order)-1 && len(taken) == 0) {
 			taken[f] = true
 		}
 	}

@@ -24,9 +24,18 @@ func TestLongerRunsHaveLongerFaults(t *testing.T) {
 	}
 }
 
-// Rare faults are in few setups, and change nothing about the odds of the others.
+// Rare faults are in few setups, but soon in one, also of a shard. The others are in about half.
 func TestRareFaults(t *testing.T) {
 	s := Space{Nodes: []string{"n1", "n2", "n3"}, Faults: []string{"partition", "kill", "pause", "clock", "power", "delay"}, Rare: []string{"kill", "power"}}
+	for step := uint64(1); step <= 5; step++ {
+		var early []string
+		for n := range uint64(20) {
+			early = append(early, s.Draw(1+n*step).Mix...)
+		}
+		if !slices.Contains(early, "kill") || !slices.Contains(early, "power") {
+			t.Errorf("20 seeds of one shard in %d have %v", step, early)
+		}
+	}
 	const seeds = 1000
 	had := map[string]int{}
 	for seed := uint64(1); seed <= seeds; seed++ {
@@ -37,7 +46,7 @@ func TestRareFaults(t *testing.T) {
 	for _, name := range s.Faults {
 		least, most := 440, 560
 		if slices.Contains(s.Rare, name) {
-			least, most = 90, 170
+			least, most = 120, 130
 		}
 		if n := had[name]; n < least || n > most {
 			t.Errorf("%d of %d setups have %s, want %d to %d", n, seeds, name, least, most)

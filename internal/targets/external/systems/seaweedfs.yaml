@@ -9,7 +9,7 @@ doc: |
   A filer keeps the changes for the others in memory for up to a minute. If it is killed while another one is down or behind, that
   one never gets them: see docs/findings.md.
 
-  In the simulated machine version 4.18 may hold up a run after kills, as its processes then compute without end.
+  In version 4.18 a filer may spin once another one was killed (LoopProcessLogData). The simulated machine then takes minutes for a run.
 record:
   package: "conda-forge: seaweedfs"
   own: weed in PATH
