@@ -10,8 +10,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// seedsOfStart is how many seeds continue from one start of the nodes, where that may take long. fallacy's own store, etcd
-// and Redis start as quickly as they are copied.
+// seedsOfStart is how many seeds continue from one start of the nodes. fallacy's own store starts about as quickly as it is copied.
 const seedsOfStart = 50
 
 // space is what seeds draw from: what was asked for, and faults that can be had.
@@ -25,11 +24,12 @@ func (h *hunting) space(flags *pflag.FlagSet, t *prepared) (hunt.Space, error) {
 		}
 	}
 	starts := h.starts
-	if slow, ok := t.target.(fallacy.StartTimeout); ok {
+	slow, mayBeSlow := t.target.(fallacy.StartTimeout)
+	if _, foreign := t.target.(fallacy.Images); foreign || mayBeSlow {
 		starts = cmp.Or(starts, seedsOfStart)
-		if !given("recovery") { // or a slow restart is taken for none
-			s.Recovery = max(s.Recovery, slow.StartTimeout()/2)
-		}
+	}
+	if mayBeSlow && !given("recovery") { // or a slow restart is taken for none
+		s.Recovery = max(s.Recovery, slow.StartTimeout()/2)
 	}
 	if starts > 1 && h.On == "sim" {
 		s.Starts = starts * uint64(max(1, len(s.Workloads)))
