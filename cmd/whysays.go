@@ -18,12 +18,11 @@ const (
 	whySure   = 0.8                  // the probability that a jump is where it seems to be, without which no cause is named
 )
 
-// A lower rise is named if it opens a window in which an operation has to fall: it is one by whyOpens, to whyTimes the share before
-// it, which whyKnown runs show.
+// A lower rise is named too if few runs failed before it: a delay has opened a window, which an operation still has to hit.
 const (
-	whyOpens = 0.2
-	whyTimes = 5
-	whyKnown = 20
+	whyOpens = 0.2 // by how much the share has to rise then
+	whyTimes = 5   // and by what factor
+	whyKnown = 20  // runs that the share before it has to be known from
 )
 
 // rise is a jump of the share of failures that is high enough to be named.

@@ -14,6 +14,9 @@ doc: |
   another one has acknowledged: reads are stale without any fault, and the workload register finds that. With --topology
   galera-synced, which sets wsrep_sync_wait, a node first applies what it has received, and nothing is found.
 
+  After kills or power cuts at two of three nodes, Galera may wait for an operator to name a primary component. A hunt reports that
+  as not coming back: --faults partition,pause,clock,delay leaves it out.
+
   fallacy run galera is short for this topology.
 record:
   package: "Debian: mariadb-server, and galera-4 for a cluster"
