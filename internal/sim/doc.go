@@ -121,7 +121,8 @@
 // Copies of a running machine, for several continuations of one run:
 //
 //	continuation.go continue.go branch.go    a machine that continues with another seed, once or several times
-//	doubles.go threadstate.go copier.go      copies of its programs, and of its own process
+//	doubles.go threadstate.go                copies of its programs
+//	copier.go halt.go                        and of its own process
 //	unforked.go                              memory that a program keeps from its children
 //	room.go shares.go arrive.go              copies of files and shared memory, and the copy's first steps
 //
