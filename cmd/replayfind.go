@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fallacy-dev/fallacy"
 	"github.com/fallacy-dev/fallacy/internal/hunt"
@@ -14,9 +15,13 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// otherSeeds is how many seeds are tried when another build makes a find another run that
-// does not fail.
-const otherSeeds = 10
+// When another build makes a find another run that does not fail, otherSeeds are tried, and more of them while that is quick: what
+// was shrunk to a few operations may fail under one seed in ten.
+const (
+	otherSeeds     = 10
+	otherSeedsMost = 100
+	otherSeedsFor  = 20 * time.Second
+)
 
 // replayFind runs again what a hunt has found, and judges it.
 func (c Catalogue) replayFind(cmd *cobra.Command, path string, f hunt.Find) error {
@@ -27,7 +32,7 @@ func (c Catalogue) replayFind(cmd *cobra.Command, path string, f hunt.Find) erro
 		return err
 	}
 	defer os.RemoveAll(temp)
-	worst := fallacy.Valid
+	worst, same, began := fallacy.Valid, true, time.Now()
 	for try, tries := 0, f.Tries(); try < tries; try++ {
 		r, _, err := c.recordedRequest(path)
 		if err != nil {
@@ -50,8 +55,7 @@ func (c Catalogue) replayFind(cmd *cobra.Command, path string, f hunt.Find) erro
 			return err
 		}
 		if o.Print != "" && try == 0 {
-			same, err := t.tellSame(out, path, dir, f)
-			if err != nil {
+			if same, err = t.tellSame(out, path, dir, f); err != nil {
 				return err
 			}
 			if !same {
@@ -65,6 +69,9 @@ func (c Catalogue) replayFind(cmd *cobra.Command, path string, f hunt.Find) erro
 		worst = fallacy.Worse(worst, ran.Verdict)
 		if cmd.Context().Err() != nil {
 			return cmd.Context().Err()
+		}
+		if try == tries-1 && !same && tries < otherSeedsMost && time.Since(began) < otherSeedsFor {
+			tries++
 		}
 		if try == tries-1 {
 			fmt.Fprintf(out, "%s: not found again in %d runs: %s\n", worst, tries, strings.Join(f.Kinds, ", "))
