@@ -50,13 +50,13 @@ const (
 )
 
 // Draw returns the setup of a seed: always the same.
-func (s Space) Draw(seed uint64) Setup { return s.draw(seed, "hunt", s.rare(seed)) }
+func (s Space) Draw(seed uint64) Setup { return s.draw(seed, "hunt") }
 
-func (s Space) draw(seed uint64, purpose, rare string) Setup {
+func (s Space) draw(seed uint64, purpose string) Setup {
 	chance := fallacy.NewChance(seed).At(purpose)
 	setup := Setup{
 		Seed: seed, Nodes: s.Nodes, Clients: s.Clients, Rate: s.Rate, Time: s.Time, Recovery: s.Recovery, Keys: s.Keys,
-		Mix: s.mix(chance.At("mix"), rare), Quiet: s.Quiet, Fault: s.Fault, Races: s.Races,
+		Mix: s.mix(chance.At("mix"), s.rare(seed)), Quiet: s.Quiet, Fault: s.Fault, Races: s.Races,
 	}
 	if s.Starts > 0 && (seed-1)%s.Starts != 0 { // the first has all to itself: starting has bugs too
 		setup.Start = seed - (seed-1)%s.Starts
@@ -83,8 +83,9 @@ func (s Space) draw(seed uint64, purpose, rare string) Setup {
 	return setup.clone()
 }
 
-// again returns another setup of the same seed and length, unless all was given. It has no rare fault.
-func (s Space) again(setup Setup) Setup { return s.draw(setup.Seed, "again", "") }
+// again returns another setup of the same seed and length, unless all was given. It keeps a rare fault, or a
+// hunt could be valid in which none was ever judged.
+func (s Space) again(setup Setup) Setup { return s.draw(setup.Seed, "again") }
 
 // slowerBy is by how much the pace changes for a system that needs more time.
 const slowerBy = 4

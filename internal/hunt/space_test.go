@@ -41,6 +41,9 @@ func TestRareFaults(t *testing.T) {
 	for seed := uint64(1); seed <= seeds; seed++ {
 		for _, name := range s.Draw(seed).Mix {
 			had[name]++
+			if slices.Contains(s.Rare, name) && !slices.Contains(s.again(s.Draw(seed)).Mix, name) {
+				t.Errorf("seed %d is tried again without %s", seed, name)
+			}
 		}
 	}
 	for _, name := range s.Faults {
