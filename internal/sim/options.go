@@ -126,7 +126,8 @@ type Mount struct {
 var Environment = []string{"GOGC=400", "JAVA_TOOL_OPTIONS=-Xbatch -XX:-UsePerfData " + compileLater}
 
 // compileLater has Java compile a method after five times as many calls as usual, and a loop sooner. With -Xbatch each compilation
-// takes several stops; with twenty times as many, half of Kafka's start is spent in the interpreter. Java 8 does not know CompileThresholdScaling, which would say the same.
+// takes several stops; with twenty times as many, half of Kafka's start is spent in the interpreter. Java 8 does not
+// know CompileThresholdScaling, which would say the same.
 const compileLater = "-XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000 -XX:Tier3BackEdgeThreshold=10000"
 
 // Epoch is what clocks say at the beginning unless [Options] say otherwise. It is the

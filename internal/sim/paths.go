@@ -231,7 +231,7 @@ func readlink(m *Machine, t *thread, a args) {
 }
 
 // linked returns the file that a link such as /proc/12/fd/3 leads to, if the machine answers for it. By these links ss and lsof
-// find out whose a socket is.
+// find the owner of a socket.
 func (m *Machine) linked(t *thread, path string) *file {
 	rest, inProc := strings.CutPrefix(path, "/proc/")
 	whose, number, ok := strings.Cut(rest, "/fd/")

@@ -34,7 +34,7 @@ func (m *Machine) takeProcessor() {
 	m.keepProcessor()
 }
 
-// keepProcessor binds the thread to the processor that was taken. A stop costs twice as much if the machine and its programs
+// keepProcessor binds the thread to the processor that was taken. Stops cost more if the machine and its programs
 // are on different ones.
 func (m *Machine) keepProcessor() {
 	if len(m.processors) == 0 {
