@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -298,7 +299,9 @@ func retry(ctx context.Context, patience time.Duration, try func(context.Context
 		if err == nil {
 			return nil
 		}
-		if ctx.Err() == nil || last == nil {
+		// A dialer goes by the deadline, and may fail for that reason before ctx is done.
+		late := ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+		if !late || last == nil {
 			last = err
 		}
 		select {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -153,5 +154,23 @@ func TestMemberNeedsATarget(t *testing.T) {
 	c.Target = struct{ fallacy.Target }{}
 	if _, err := newMember(t, "member").Inject(t.Context(), fallacy.NewChance(1).Rand(), c); err == nil || !strings.Contains(err.Error(), "cannot be changed") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestRetryKeepsTheErrorThatSaysMore(t *testing.T) {
+	refused := errors.New("unhealthy cluster")
+	for _, timeout := range []error{context.DeadlineExceeded, os.ErrDeadlineExceeded} {
+		synctest.Test(t, func(t *testing.T) {
+			tries := 0
+			err := retry(t.Context(), 3*rejoinAfter, func(context.Context) error {
+				if tries++; tries == 2 {
+					return refused
+				}
+				return fmt.Errorf("dial: %w", timeout)
+			})
+			if !errors.Is(err, refused) {
+				t.Errorf("got %v after %d tries, want %v", err, tries, refused)
+			}
+		})
 	}
 }
