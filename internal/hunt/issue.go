@@ -14,7 +14,7 @@ func (f Find) Issue(name, again string, words Words) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s: %s\n\n", name, strings.Join(f.Kinds, ", "))
 	if f.Told != "" {
-		fmt.Fprintf(&b, "%s.\n\n", strings.ToUpper(f.Told[:1])+f.Told[1:])
+		fmt.Fprintf(&b, "%s.\n\n", strings.ToUpper(f.Told[:1])+strings.TrimSuffix(f.Told[1:], ".")) // it may end with a line of a log
 	}
 	if f.Why != "" {
 		fmt.Fprintf(&b, "%s\n\n", f.Why)

@@ -15,3 +15,11 @@ func TestIssueNamesBothSeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestIssueEndsItsSentenceOnce(t *testing.T) {
+	for _, told := range []string{"it wrote: disk full", "it wrote: disk full."} {
+		if text := (Find{Told: told}).Issue("refstore/set", "fallacy replay found/1", nil); !strings.Contains(text, "It wrote: disk full.\n") {
+			t.Errorf("%q: got %s", told, text)
+		}
+	}
+}
