@@ -7,8 +7,8 @@ doc: |
 
   Transactions run at serializable. MariaDB's repeatable read loses updates, as its snapshots are only read from.
 
-  InnoDB shows a commit to others before its log is synced. A power cut may then take what somebody has read, though nothing that
-  was acknowledged to its writer: hunts find that as incompatible-order, in a rare seed.
+  InnoDB shows a commit to others before its log is synced. A power cut or a kill may then take what somebody has read, though nothing that
+  was acknowledged to its writer: hunts find that in a rare seed, as incompatible-order or nonlinearizable.
 
   With --topology galera (Debian: galera-4) three nodes replicate each other's transactions. A node has received, and not yet applied, what
   another one has acknowledged: reads are stale without any fault, and the workload register finds that. With --topology
