@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/fallacy-dev/fallacy"
@@ -35,18 +36,36 @@ func (t *prepared) applyDefaults() {
 	t.steady()
 	if !t.FaultsGiven && t.Faults == defaultFaults {
 		t.Faults = usualFaults(t.On)
-		if target, ok := t.target.(oneAddress); ok && target.HasOneAddress() && t.On == "local" {
+		if t.withoutLinks() {
 			t.Faults = strings.TrimPrefix(t.Faults, "partition,")
 			t.usual = withoutPartitions
 		}
 	}
 }
 
-const withoutPartitions = "using --on local without partitions, as these nodes bypass fallacy's links there: --on sim and --on docker can cut them"
+const (
+	withoutPartitions = "using --on local without partitions, as these nodes bypass fallacy's links there: --on sim and --on docker can cut them"
+	linksBypassed     = "with --on local these nodes bypass fallacy's links, so that a fault between two of them has no effect and the verdict is " +
+		"unknown at best: use --on sim or --on docker"
+)
 
 // oneAddress is a target whose nodes may tell each other one address. On one host that is none of fallacy's links, so
 // that a partition would have no effect.
 type oneAddress interface{ HasOneAddress() bool }
+
+// withoutLinks reports whether the nodes reach each other past fallacy's links.
+func (t *prepared) withoutLinks() bool {
+	target, ok := t.target.(oneAddress)
+	return ok && target.HasOneAddress() && t.On == "local"
+}
+
+// bypassed reports whether the user has asked for faults of links that the nodes do not use. That is no error, as the
+// links of clients may be meant.
+func (t *prepared) bypassed() bool {
+	return t.withoutLinks() && len(t.names) > 1 && slices.ContainsFunc(t.test.Nemeses, func(n fallacy.Nemesis) bool {
+		return slices.Contains(n.Needs, fallacy.NeedLinks)
+	})
+}
 
 // usualPlace returns the place for a target, and why it is not the simulated machine.
 func usualPlace(target fallacy.Target) (on, why string) {

@@ -101,6 +101,9 @@ func runCommand(c Catalogue) *cobra.Command {
 			if t.usual != "" {
 				p.say("%s", t.usual)
 			}
+			if t.bypassed() {
+				p.say("%s", linksBypassed)
+			}
 			run, dir, err := t.run(cmd.Context(), p)
 			if err != nil {
 				return troubled(cmd.OutOrStdout(), err, asJSON)
