@@ -4,7 +4,8 @@ doc: |
   RabbitMQ, a server by itself or a cluster
 
   It runs from what is installed here (Debian: rabbitmq-server). Its queue is a quorum queue, and held to at-least-once.
-  The workloads stream and topic use its streams.
+  The workloads stream and topic use its streams. These are never synced, so that power cuts may take confirmed messages, as its manual
+  says: --faults partition,pause,kill,clock,delay leaves them out.
 
   With --topology quorum three nodes replicate queues and streams. With --topology mirrored the queue is a classic one with a mirror on
   each node, which versions before 4.0 have. Both sides of a partition go on confirming then, and autoheal discards what one of them has.
@@ -22,7 +23,7 @@ record:
       source: https://www.rabbitmq.com/docs/3.13/partitions
       run: rabbitmq --topology mirrored --on sim --plan examples/plans/isolate-one.json --rate 200 --recovery 120s
       shows: lost
-    - says: a stream confirms a message once a majority has it
+    - says: a stream confirms a message once a majority has it, and does not sync it
       source: https://www.rabbitmq.com/docs/streams
       run: rabbitmq/stream --topology quorum --on docker --image host --faults partition:isolate --time 15s --quiet-time 4s --fault-time 8s --rate 30 --recovery 90s
 workload: queue
